@@ -28,6 +28,7 @@ import { noiseTheme } from "./themes/noise.ts";
 import { readsTheme } from "./themes/reads.ts";
 import { regionsTheme } from "./themes/regions.ts";
 import { releasesTheme } from "./themes/releases.ts";
+import { restTheme } from "./themes/rest.ts";
 import { restoresTheme } from "./themes/restores.ts";
 import { rolloutsTheme } from "./themes/rollouts.ts";
 import { troubleTheme } from "./themes/trouble.ts";
@@ -68,7 +69,11 @@ const weights: readonly (readonly [theme: Theme, usually: number, inAll: number]
 const laterWeights: typeof weights = [
   [cloudTheme, 8, 25],
   [regionsTheme, 6, 20],
+  [restTheme, 10, 30],
 ];
+
+/** Mixed releases also meet what only the current build can do. */
+const mixedWeights: typeof weights = [[restTheme, 20, 20]];
 
 /** The themes that each topic always has. */
 const themesByTopic = {
@@ -132,10 +137,13 @@ export function drawMix(about: ThemedTopic | "basic", seed: number, random: Scen
     rows
       .filter(([theme]) => !own.includes(theme) && (theme !== standbyTheme || shape === "pair"))
       .flatMap(([theme, usually, inAll]) => (lots.percent(topic === "all" ? inAll : usually) ? [theme] : []));
-  const others =
-    about === "basic" || about === "releases"
-      ? draw(basic.weights, random)
-      : [...draw(weights, random), ...draw(laterWeights, new ScenarioRandom(~seed))];
+  const [first, later] =
+    about === "basic"
+      ? [basic.weights, []]
+      : about === "releases"
+        ? [basic.weights, mixedWeights]
+        : [weights, laterWeights];
+  const others = [...draw(first, random), ...draw(later, new ScenarioRandom(~seed))];
   const themes = [...own, ...others];
   const spares = themes.includes(invitesTheme) ? 3 : themes.includes(membershipTheme) ? random.between(0, 2) : 0;
   return { own, others, shape, spares };

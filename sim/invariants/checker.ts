@@ -535,7 +535,11 @@ export class Checker {
   #compareOwners(processes: readonly SimProcess[], most: number): void {
     const first = new Map<
       string,
-      { readonly bolt: string; readonly probes: readonly Hostname[]; readonly owners: ReturnType<typeof ownersOf> }
+      {
+        readonly process: SimProcess;
+        readonly probes: readonly Hostname[];
+        readonly owners: ReturnType<typeof ownersOf>;
+      }
     >();
     for (const process of processes) {
       const roster = process.bolt()?.roster;
@@ -545,16 +549,22 @@ export class Checker {
         const asked = probesOf(roster, most);
         const owners = ownersOf(roster, asked);
         this.#report(process, scanFindings(roster, asked, owners));
-        first.set(roster.digest(), { bolt: process.name, probes: asked, owners });
+        first.set(roster.digest(), { process, probes: asked, owners });
       } else {
         const owners = ownersOf(roster, before.probes);
-        const differing = before.probes.filter((_, at) => owners[at] !== before.owners[at]);
+        const differing = before.probes.filter((_, at) => {
+          if (owners[at] === before.owners[at]) return false;
+          const isRest =
+            ignoresRest(process, owners[at], before.process) || ignoresRest(before.process, before.owners[at], process);
+          if (isRest) this.excuse("old-bolt-ignores-rest");
+          return !isRest;
+        });
         if (differing.length === 0) continue;
         const which = differing.every((one) => roster.view().pins.has(one)) ? "pinned hostnames" : "hostnames";
         this.fail(
           "I7",
           process.name,
-          `owns other ${which} than ${before.bolt} with an equal roster; ${fewOf(differing)}`,
+          `owns other ${which} than ${before.process.name} with an equal roster; ${fewOf(differing)}`,
         );
       }
     }
@@ -600,4 +610,11 @@ function secretForms(hex: string): string[] {
     return text.slice(offset === 0 ? 0 : 4, -4);
   });
   return [hex, hex.toUpperCase(), ...aligned, ...aligned.map((text) => text.replaceAll("+", "-").replaceAll("/", "_"))];
+}
+
+/** Whether a bolt of an earlier release finds no owner, while the other knows of a bolt that takes the rest. */
+function ignoresRest(one: SimProcess, owner: BoltId | undefined, other: SimProcess): boolean {
+  const members = other.bolt()?.roster.view().members ?? [];
+  const isTaken = other.build.release === "current" && members.some(({ rest }) => rest !== null);
+  return owner === undefined && one.build.release !== "current" && isTaken;
 }

@@ -13,7 +13,8 @@ import type { Age } from "../../src/core/roster/view.ts";
 import type { Finding } from "./roster-checks.ts";
 
 interface Claim {
-  readonly bolt: BoltId;
+  /** The bolt that gets its hostnames, if any does. */
+  readonly bolt: BoltId | undefined;
   readonly age: Age;
   readonly pattern: Pattern;
 }
@@ -56,11 +57,13 @@ export function scanFindings(
   owners = ownersOf(roster, probes),
 ): Finding[] {
   const claims = claimsOf(roster);
+  const rests = restsOf(roster);
   const pins = pinsOf(roster);
   const found: Finding[] = [];
   probes.forEach((name, at) => {
     const owner = owners[at];
-    const scanned = pins.get(name) ?? claims.find(({ pattern }) => matches(pattern, name))?.bolt;
+    const matching = claims.filter(({ pattern }) => matches(pattern, name));
+    const scanned = pins.get(name) ?? (matching.length > 0 ? matching : rests).find(({ bolt }) => bolt)?.bolt;
     if (owner === scanned) return;
     found.push(["I7", `says that ${name} belongs to ${owner ?? "nobody"}, a scan says ${scanned ?? "nobody"}`]);
   });
@@ -109,17 +112,22 @@ function takersOf(roster: Roster): ReadonlyMap<BoltId, BoltId> {
   return takers;
 }
 
-/**
- * The claims whose hostnames some bolt gets, oldest first. Claims of equal age keep the order in which their bolt lists
- * them.
- */
+/** The claims to the rest, oldest first. */
+function restsOf(roster: Roster): Omit<Claim, "pattern">[] {
+  const takers = takersOf(roster);
+  const claims = roster
+    .view()
+    .members.flatMap(({ id, rest }) => (rest === null ? [] : { bolt: takers.get(id), age: rest }));
+  return claims.sort((a, b) => compareRows(a.age, b.age));
+}
+
+/** The claims of members, oldest first. Claims of equal age keep the order in which their bolt lists them. */
 function claimsOf(roster: Roster): Claim[] {
   const takers = takersOf(roster);
   const claims = roster.view().members.flatMap(({ id, patterns }) =>
     patterns.flatMap(({ pattern, age }): Claim[] => {
       const parsed = parsePattern(pattern);
-      const bolt = takers.get(id);
-      return parsed.ok && bolt !== undefined ? [{ bolt, age, pattern: parsed.value }] : [];
+      return parsed.ok ? [{ bolt: takers.get(id), age, pattern: parsed.value }] : [];
     }),
   );
   return claims.sort((a, b) => compareRows(a.age, b.age));

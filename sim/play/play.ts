@@ -369,6 +369,7 @@ function configOf(scenario: Scenario, name: string, signatures: SignatureScheme)
     spannerId: own?.spanner_id ?? bolts.spanner_id,
     name,
     patterns: patternsOf(scenario, name),
+    takesRest: own?.take_rest,
     tier1Us: own?.tier1 ?? bolts.tier1,
     tier2Us: own?.tier2 ?? bolts.tier2,
     checkinUs: scenario.bolts.checkin,

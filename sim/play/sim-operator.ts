@@ -8,6 +8,7 @@ import type { Bundle } from "../../src/core/protocol/membership.ts";
 import { noPeers } from "../../src/core/protocol/pair.ts";
 import type { BoltConfig } from "../../src/core/rooms/context.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
+import { readableBy } from "../world/release-names.ts";
 import type { SimProcess } from "../world/process.ts";
 import { compareAnswers } from "./answers.ts";
 import { applyFault } from "./apply-fault.ts";
@@ -90,7 +91,7 @@ export function simOperator(run: ScenarioRun): Simulator {
         else run.recordAnswer(id, codeOf(answer));
       });
     },
-    reload: (server, id, change) => reload(run, server, id, changed(run.bolt(server).config, change)),
+    reload: (server, id, change) => reload(run, server, id, changed(run.bolt(server), change)),
     compareAnswers: (on, id, source) => compareAnswers(run, run.bolt(on), source, (word) => run.recordAnswer(id, word)),
     start: (server) => run.bolt(server).start(),
     grow: (server) => run.bolt(server).enterSpannerMode(),
@@ -187,8 +188,8 @@ function enrollAgain(run: ScenarioRun, envoy: SimEnvoy, settings: EnrollmentSett
   });
 }
 
-function changed(config: BoltConfig, change: SettingChange): BoltConfig {
-  if ("patterns" in change) return { ...config, ...change };
+function changed({ config, installed }: SimProcess, change: SettingChange): BoltConfig {
+  if ("patterns" in change) return readableBy(installed.release, { ...config, ...change });
   return { ...config, peers: { ...(config.peers ?? noPeers), ...change } };
 }
 
@@ -202,6 +203,7 @@ function reconfigure(config: BoltConfig): AdminRequest {
   const { patterns, peers, tier1Us, tier2Us, checkinUs, staleAfterUs, tlsPin, caCertificate, license } = config;
   const settings = {
     patterns,
+    takesRest: config.takesRest,
     tier1Ms: toMs(tier1Us),
     tier2Ms: toMs(tier2Us),
     checkinMs: toMs(checkinUs),

@@ -7,7 +7,13 @@ import type { Build } from "../world/build.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import { orderIn } from "../world/orders.ts";
 import type { SimProcess } from "../world/process.ts";
-import { earlierReleases, type EarlierName, type ReleaseName, type ReleaseSettings } from "../world/release-names.ts";
+import {
+  earlierReleases,
+  readableBy,
+  type EarlierName,
+  type ReleaseName,
+  type ReleaseSettings,
+} from "../world/release-names.ts";
 import type { Installer, SimWorld } from "../world/world.ts";
 import { buildsOf } from "./builds.ts";
 import { isAboutSafety, limitationFor } from "./safety.ts";
@@ -36,7 +42,7 @@ export function mixReleases(
     installServer(server, release) {
       if (server.installed === buildOf(release)) return false;
       server.installed = buildOf(release);
-      server.config = { ...server.config, softwareVersion: versionOf(release) };
+      server.config = readableBy(release, { ...server.config, softwareVersion: versionOf(release) });
       oldest.onServer ||= server.installed.isOldest;
       return true;
     },

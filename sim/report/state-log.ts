@@ -5,6 +5,7 @@
  */
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import type { BoltReport, StatusReport } from "../../src/core/protocol/status.ts";
+import { claimTexts } from "../../src/core/roster/rest.ts";
 import { policyText } from "../scenario/publish.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
@@ -125,7 +126,7 @@ function fieldsOf(status: StatusReport, bolt: Bolt, { config, name }: SimProcess
     marks: own?.marks.filter((mark) => mark !== "this bolt").join(", ") ?? "",
     disk: status.storeFailed === null ? "" : `failed: ${status.storeFailed}`,
     roster: digest === null ? "" : `${status.rows} rows, ${status.bolts.length} bolts, digest ${digest.slice(0, 8)}`,
-    patterns: own?.patterns.join(", ") ?? "",
+    patterns: own === undefined ? "" : claimTexts(own).join(", "),
     policy: policy === null ? "none" : `version ${policy.version}: ${policyText(bolt.policy?.policy ?? null)}`,
     rollout: rolloutText(status),
     [acceptField]: config.policyAccept === null ? "" : [...new Set([name, ...config.policyAccept])].join(", "),

@@ -48,6 +48,7 @@ const peers = z.strictObject({
 
 const own = z.strictObject({
   patterns: settings.patterns.optional(),
+  take_rest: z.boolean().optional().describe("Whether it also takes the hostnames that no pattern matches."),
   tier1: settings.tier1.optional(),
   tier2: settings.tier2.optional(),
   stale_after: settings.stale_after.optional(),

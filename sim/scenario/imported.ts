@@ -24,6 +24,7 @@ const statusSchema = z.object({
         name: z.string().max(300),
         order: z.number(),
         patterns: z.array(z.string().max(253)).max(64),
+        takesRest: z.boolean().optional(),
         marks: z.array(z.string()),
         intervalMs: z.number().int().min(200).max(3_600_000).nullable(),
         counters: z.object({ envoys: z.number().int().min(0).max(1_000_000) }),
@@ -136,9 +137,9 @@ function standaloneScenario(bolts: readonly LiveBolt[], envoys: LiveEnvoys | und
   return document.toString(layout);
 }
 
-function settingsOf({ patterns, intervalMs }: AliasedBolt, tier1: number | null): object {
+function settingsOf({ patterns, takesRest, intervalMs }: AliasedBolt, tier1: number | null): object {
   const differs = intervalMs !== null && intervalMs !== tier1;
-  return { patterns, ...(differs ? { tier1: `${intervalMs}ms` } : {}) };
+  return { patterns, ...(takesRest === true && { take_rest: true }), ...(differs ? { tier1: `${intervalMs}ms` } : {}) };
 }
 
 function enrollments(
@@ -168,7 +169,7 @@ function byName(envoys: LiveEnvoys, aliased: readonly AliasedBolt[]): object[] {
 
 /** A hostname with {n} that this bolt owns for every number; null when none of its patterns gives one. */
 function hostnameFor(bolt: AliasedBolt, aliased: readonly AliasedBolt[]): string | null {
-  for (const pattern of bolt.patterns) {
+  for (const pattern of [...bolt.patterns, ...(bolt.takesRest === true ? ["*.rest.invalid"] : [])]) {
     // Turns the pattern into a name that it matches: the first * takes the number, and other wildcards a fixed
     // character.
     const numbered = pattern
@@ -187,7 +188,8 @@ function hostnameFor(bolt: AliasedBolt, aliased: readonly AliasedBolt[]): string
  */
 function ownerOf(numbered: string, n: number, aliased: readonly AliasedBolt[]): string | undefined {
   const hostname = numbered.replaceAll("{n}", String(n));
-  return aliased.find(({ patterns }) => patterns.some((pattern) => matchesText(pattern, hostname)))?.alias;
+  const claimant = aliased.find(({ patterns }) => patterns.some((pattern) => matchesText(pattern, hostname)));
+  return (claimant ?? aliased.find(({ takesRest }) => takesRest))?.alias;
 }
 
 function commentOf(

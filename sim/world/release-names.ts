@@ -1,5 +1,6 @@
 /** The releases that a scenario can name. */
 import { z } from "zod";
+import type { OwnNames } from "../../src/core/roster/rest.ts";
 
 /** The release that `downgrade` means unless it names one. */
 export const oldestRelease = "ab8d57b0";
@@ -36,4 +37,9 @@ export interface ReleaseSettings {
 /** Whether it lacks what came with 0.3.0, such as the budgets of the default plan. */
 export function isBefore030(release: ReleaseName): boolean {
   return release === oldestRelease || release === "0.2.0";
+}
+
+/** An earlier release does not start with `take_rest` in its server.yaml, so the operator leaves it out. */
+export function readableBy<Config extends OwnNames>(release: ReleaseName, config: Config): Config {
+  return release === "current" ? config : { ...config, takesRest: undefined };
 }

@@ -93,6 +93,7 @@ export function boltReport(changes: Partial<BoltReport> = {}): BoltReport {
     name: "west-1",
     order: 1,
     patterns: ["*.west.example.com"],
+    takesRest: false,
     marks: [],
     counters: { ...noEnvoys, envoys: 12, converged: 11, failed: 1 },
     ageMs: 350,

@@ -48,6 +48,8 @@ export function bodyOf(step: RowStep, rowOf: (name: string) => Row): Body {
       const proofs = { tokenKey, keyProof: filler, tokenProof: filler };
       return { kind: "admit", mint, key: keyOfName(bolt), name, patterns: [pattern], addresses, ...proofs };
     }
+    case "rest":
+      return { kind: "rest", takes: step.takes };
     case "claim":
       return { kind: "claim", patterns: step.patterns };
     case "leave":

@@ -83,6 +83,7 @@ const drawers: Record<Kind, (draft: Draft, by: BoltName, bolt: BoltName) => unkn
   rollout: (draft, by) => draft.add({ by, do: "rollout", of: draft.oneRow(by, "policy"), act: draft.pick(actTypes) }),
   pause: (draft, by) =>
     draft.add({ by, do: "pause", begins: draft.maybe(70, ["freeze", "hold"]), content: draft.maybe(50, contents) }),
+  rest: (draft, by) => draft.add({ by, do: "rest", takes: draft.pick([true, true, false]) }),
   vouch: (draft, by) => draft.add({ by, do: "vouch" }),
   inert: (draft, by) => draft.add({ by, do: "unknown", code: 90 }),
 };
@@ -93,11 +94,11 @@ const contents = ["red", "green", "blue"];
 /** The kinds that bear on each other. Most steps of a history are of one such list. */
 const emphases: readonly (readonly Kind[])[] = [
   kinds,
-  ["remove", "remove", "leave", "claim", "admit"],
+  ["remove", "remove", "leave", "claim", "rest", "admit"],
   ["remove", "remove", "leave", "pin", "pin"],
   ["mint", "admit", "admit", "admit", "revoke", "profile"],
   ["recovery", "recovery", "remove", "remove", "leave"],
-  ["takeover", "return", "pin", "standby", "claim", "profile"],
+  ["takeover", "return", "pin", "standby", "claim", "rest", "profile"],
   ["standby", "standby", "pin", "pin", "takeover", "profile", "leave"],
   ["takeover", "takeover", "return", "policy", "policy", "preface", "preface", "preface", "restatement"],
 ];

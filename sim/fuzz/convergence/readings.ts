@@ -119,6 +119,14 @@ const ofRouting: Record<Exclude<keyof Routing, "input">, Reading> = {
     (roster, pattern) => roster.routing().overlapping([pattern], founder)?.bolt,
     (slow, pattern) => slow.activeClaims().find((one) => one.pattern === pattern && one.bolt !== founder)?.bolt,
   ),
+  restTakers: once(
+    (roster) =>
+      roster
+        .routing()
+        .restTakers()
+        .map(({ bolt }) => bolt),
+    (slow) => slow.rests.map(({ bolt }) => bolt).filter((bolt) => slow.state(bolt) === "active"),
+  ),
   contests: once(
     (roster) =>
       roster

@@ -28,6 +28,8 @@ export class ReferenceRoster {
   readonly standbys = new Map<BoltId, BoltId>();
   /** The valid claims of members, oldest first. */
   readonly claims: readonly Claim[];
+  /** Their claims to the rest, oldest first. */
+  readonly rests: readonly Claim[];
   readonly #fenced: ReadonlyMap<BoltId, unknown>;
 
   constructor({ rows, profiles }: History) {
@@ -48,6 +50,9 @@ export class ReferenceRoster {
     this.claims = this.members
       .flatMap(({ id, patterns }) => patterns.map((one) => ({ bolt: id, ...one })))
       .filter(({ pattern }) => pattern.endsWith("*"))
+      .sort((a, b) => before(a.age, b.age));
+    this.rests = this.members
+      .flatMap(({ id, rest }) => (rest === null ? [] : { bolt: id, pattern: "(the rest)", age: rest }))
       .sort((a, b) => before(a.age, b.age));
   }
 
@@ -137,12 +142,13 @@ export class ReferenceRoster {
   }
 
   /** Every pattern of a history is a prefix and a star. */
-  claimsTo(hostname: string): Claim[] {
-    return this.claims.filter(({ pattern }) => hostname.startsWith(pattern.slice(0, -1)));
+  claimsTo(hostname: string): readonly Claim[] {
+    const matching = this.claims.filter(({ pattern }) => hostname.startsWith(pattern.slice(0, -1)));
+    return matching.length > 0 ? matching : this.rests;
   }
 
   activeClaims(): Claim[] {
-    return this.claims.filter(({ bolt }) => this.state(bolt) === "active");
+    return [...this.claims, ...this.rests].filter(({ bolt }) => this.state(bolt) === "active");
   }
 
   route(hostname: string, except: BoltId | null): object | undefined {

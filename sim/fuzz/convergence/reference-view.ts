@@ -75,6 +75,7 @@ export class ReferenceView {
         sponsor: by.origin,
         age: ageOf(origin.by),
         patterns: this.#patterns(key),
+        rest: this.#rest(key),
         addresses: said.addresses,
         standing,
       };
@@ -153,7 +154,7 @@ export class ReferenceView {
       const replaced = this.recoveryKeys.get(row.origin)?.replacedBy ?? undefined;
       const ofKey = replaced ?? (isRemove(row) ? voided.get(row.origin) : undefined);
       if (ofKey !== undefined && !this.counts(row)) return [{ row: row.id, by: ofKey }];
-      const kinds = ["admit", "claim", "mint", "remove", "leave", "takeover", "return", "pin", "policy"];
+      const kinds = ["admit", "claim", "rest", "mint", "remove", "leave", "takeover", "return", "pin", "policy"];
       if (!kinds.includes(row.body.kind)) return [];
       const by = this.#isTaken(row.origin) ? this.#cutOff(row)?.id : this.#orphanedBy(row.origin, orphans);
       return by === undefined ? [] : [{ row: row.id, by }];
@@ -400,6 +401,16 @@ export class ReferenceView {
     const one = this.#taken.find((other) => other.key === key);
     if (one === undefined) throw new Error(`${key} is not taken`);
     return one.by.body.kind === "leave" ? this.#origin(one.by.origin) : one;
+  }
+
+  /** The first REST that takes it, after the last one that gives it up, in the logs of this key and its forerunners. */
+  #rest(key: BoltId): Age | null {
+    const by = this.#taken.find((one) => one.key === key)?.by;
+    const own = this.rows.filter((row) => row.origin === key && row.body.kind === "rest" && this.counts(row));
+    const given = own.findLastIndex(({ body }) => body.kind === "rest" && !body.takes);
+    const inherited = given === -1 && by?.body.kind === "leave" ? this.#rest(by.origin) : null;
+    const first = own[given + 1];
+    return inherited ?? (first === undefined ? null : ageOf(first));
   }
 
   #patterns(key: BoltId): ClaimedPattern[] {

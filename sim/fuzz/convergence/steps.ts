@@ -88,6 +88,7 @@ export const stepSchema = z.discriminatedUnion("do", [
   writing("stage", { content: word, base: version.optional(), halted: z.enum(troubles).optional(), frozen: flag }),
   writing("rollout", { of: word, act: z.enum(actTypes) }),
   writing("pause", { begins: z.enum(["freeze", "hold"]).optional(), content: word.optional() }),
+  writing("rest", { takes: z.boolean() }),
   writing("vouch", {}),
   writing("unknown", { code: z.int().min(90).max(127) }),
 ]);

@@ -65,6 +65,7 @@ export const limitations = {
   "agent-at-clone": "an agent knows only the address of a clone",
   "clone-passes-wave": "a wave passes by the word of a bolt's clone",
   "clone-began-move": "a move that a clone began outlives the clone",
+  "old-bolt-ignores-rest": "a bolt before 0.5.0 finds no owner for the rest",
   "downgraded-server-founds": "a machine goes back when a server of 0.1.0 is in another spanner than its staged version",
   "old-release-goes-back": "a machine or a bolt goes back to an older version beside 0.1.0",
   "old-refusal-uncertain": "a 0.1.0 bolt calls an order refused that was carried out",

@@ -39,6 +39,7 @@ export type Scenario = {
     /** The release that it begins with; the current build unless given. */ readonly release?: "0.1.0" | "ab8d57b0" | "0.2.0" | "0.3.0" | "0.4.0" | "current";
     /** Settings of single bolts. */ readonly each?: { readonly [name: string]: {
       /** Hostname patterns; {name} stands for the bolt's name. */ readonly patterns?: string | ReadonlyArray<string>;
+      /** Whether it also takes the hostnames that no pattern matches. */ readonly take_rest?: boolean;
       /** Interval of heartbeats. */ readonly tier1?: string;
       /** Interval of audits. */ readonly tier2?: string;
       /** Age at which a bolt counts as stale. */ readonly stale_after?: string;
@@ -155,6 +156,7 @@ export type Step = {
       /** A bolt changes its patterns, as a reload would. */ readonly do: "claim";
       /** The bolt. */ readonly bolt: string;
       /** Hostname patterns. */ readonly patterns: ReadonlyArray<string>;
+      /** Whether it also takes the hostnames that no pattern matches. */ readonly take_rest?: boolean;
     }
   | {
       /** One more address of a bolt is noted. */ readonly do: "repoint";
@@ -1677,6 +1679,7 @@ export type Status = {
     readonly name: string;
     readonly order: number;
     readonly patterns: ReadonlyArray<string>;
+    /** Whether it takes the hostnames that no pattern matches. Left out by a server before 0.5.0. */ readonly takesRest?: boolean;
     readonly marks: ReadonlyArray<"this bolt" | "stale" | "link down" | "stopping" | "contested" | "forked" | "duplicate" | "draining" | "leaving" | "orphaned" | "isolated" | "never heard" | "disk failed" | "fenced">;
     readonly counters: {
       readonly envoys: number;

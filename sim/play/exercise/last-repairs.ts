@@ -12,6 +12,7 @@ import { bestPublishers, publish, remove } from "./tasks.ts";
 import { repairMember } from "../../scenario/steps/repair-steps.ts";
 import { simOperator } from "../sim-operator.ts";
 import { noPeers } from "../../../src/core/protocol/pair.ts";
+import { claimTexts } from "../../../src/core/roster/rest.ts";
 import { problemsOf } from "../../../src/adapters/status/finding.ts";
 
 export function repairAll(exercise: Exercise): void {
@@ -58,9 +59,9 @@ function mendMachines(exercise: Exercise): void {
 /** A bolt whose patterns overlap those of another, or look wrong, gets some of its own. */
 function withdrawClaims(exercise: Exercise, server: SimProcess): void {
   const { contested = [], bolts = [] } = server.status() ?? {};
-  const inUse = bolts.find(({ id }) => id === server.id)?.patterns ?? [];
+  const inUse = claimTexts(bolts.find(({ id }) => id === server.id) ?? { patterns: [] });
   const isRefused =
-    server.config.mode === "spanner" && inUse.toSorted().join() !== server.config.patterns.toSorted().join();
+    server.config.mode === "spanner" && inUse.toSorted().join() !== claimTexts(server.config).toSorted().join();
   const isOdd = warningsOf(server).includes(`patterns of ${server.config.name}`);
   if (isRefused || isOdd || contested.some(({ loser }) => loser === server.id))
     exercise.play({ do: "claim", bolt: server.name, patterns: [`only.${server.name}.test`] });

@@ -63,7 +63,12 @@ export class Service implements Judge {
     if ("nextMs" in reply && bans.some((ban) => knowledge.binds(by, ban)))
       scene.fail("P2", by, `serves ${hostname}, which an operator has banned`, "withdrawals");
     if (!("refusal" in reply) || reply.refusal.code !== "NO_OWNER" || !isActive(by)) return;
-    if (by.status()?.bolts.some(({ patterns }) => patterns.some((one) => matchesText(one, hostname))) === true)
+    if (
+      by
+        .status()
+        ?.bolts.some(({ patterns, takesRest }) => takesRest || patterns.some((one) => matchesText(one, hostname))) ===
+      true
+    )
       scene.fail("P6", by, `does not stand in for the owner of ${hostname}`);
   }
 

@@ -9,7 +9,7 @@ import type { Scene } from "../judge.ts";
 import { isValidHostname, isValidPattern } from "./globs.ts";
 import { closedBy, invitesNamed, usesOf } from "./invites.ts";
 import type { MemberList, Seat } from "./member-list.ts";
-import { overlaps } from "./owners.ts";
+import { activeRestClaims, overlaps } from "./owners.ts";
 import { rejects, reportOf, stateOf, type Sight } from "./sights.ts";
 
 export type Bars = Partial<Record<ErrorCode, boolean | undefined>>;
@@ -36,7 +36,7 @@ export function barsOf(request: AdminRequest, situation: Situation): Bars {
     case "invite-revoke":
       return namedInviteBars(request, here);
     case "reconfigure":
-      return claimBars(request.settings.patterns, here);
+      return claimBars(request.settings, here);
     case "route-explain":
       return { HOSTNAME_INVALID: !isValidHostname(request.hostname), NO_ROSTER: false };
     case "pin": {
@@ -129,13 +129,19 @@ function namedInviteBars(request: Request<"invite-show" | "invite-revoke">, { li
 }
 
 /** Patterns that a bolt has already may stay, even in a conflict. A successor keeps those that it has inherited. */
-function claimBars(patterns: readonly string[], here: Sight): Bars {
+function claimBars({ patterns, takesRest }: Request<"reconfigure">["settings"], here: Sight): Bars {
   const { list, server } = here;
   const own = list.seats.get(server.id);
   const fresh = patterns.filter((pattern) => own?.claims.some((one) => one.pattern === pattern) !== true);
   const isHeir = own !== undefined && list.rows.get(own.admittedBy)?.body.kind === "leave";
-  const isOverlap = overlaps(here, fresh, server.id);
+  const isTaking = takesRest === true && own?.restSince === null;
+  const isOverlap = overlaps(here, fresh, server.id) || (isTaking && activeRestClaims(here).length > 0);
+  const isBesideOlder = here.status.bolts.some(
+    ({ version, marks }) => /^0\.[0-4]\./u.test(version ?? "") && !marks.includes("fenced"),
+  );
+  const isTooOld = isTaking && isBesideOlder;
   return {
+    BOLT_TOO_OLD: isTooOld && isHeir ? undefined : isTooOld,
     CLAIM_INVALID:
       !patterns.every(isValidPattern) || (patterns.join().length > 14_000 ? undefined : patterns.length > 64),
     PATTERN_OVERLAP: isOverlap && isHeir ? undefined : isOverlap,

@@ -5,6 +5,7 @@ import type { Row } from "../../../src/core/roster/row.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import { invitesNamed } from "./invites.ts";
 import type { MemberList } from "./member-list.ts";
+import { hasClaimed } from "./owners.ts";
 import { differences, type Sight } from "./sights.ts";
 
 /** The row that an answer names as the one that carries the order out. */
@@ -135,10 +136,7 @@ export function missingEffects(
       const isFree =
         before.status.phase !== "member" ||
         ((isHeir || status.phase === "removed") && answer.type === "reconfigured" && !answer.claimed);
-      return lacks(
-        isFree || own?.claims.map(({ pattern }) => pattern).join() === request.settings.patterns.join(),
-        "a claim",
-      );
+      return lacks(isFree || (own !== undefined && hasClaimed(own, request.settings)), "a claim");
     }
     default:
       return [];

@@ -21,13 +21,15 @@ export interface Seat {
   readonly name: string;
   readonly admittedBy: RowId;
   readonly claims: readonly DatedPattern[];
+  /** The place in row order since which it has taken the rest; null if it does not. */
+  readonly restSince: number | null;
   readonly standing: "member" | "left" | "removed";
   /** The rank of the first row by which it left or was removed. */
   readonly goneRank: number;
   readonly successor: BoltId | null;
 }
 
-type Admission = Pick<Seat, "id" | "name" | "admittedBy" | "claims">;
+type Admission = Pick<Seat, "id" | "name" | "admittedBy" | "claims" | "restSince">;
 
 /** The recovery keys, oldest first, each with the cut within which its rows count; null for the present one. */
 type RecoveryKeys = ReadonlyMap<BoltId, readonly RowId[] | null>;
@@ -177,6 +179,7 @@ export class MemberList {
       name: row.body.name,
       admittedBy: row.id,
       claims: row.body.patterns.map((pattern) => ({ pattern, age })),
+      restSince: null,
     };
   }
 
@@ -187,10 +190,11 @@ export class MemberList {
     const isKept = (row: Row): boolean =>
       row.origin === id && (row.id === admittedBy || removals.every(({ body }) => this.isWithin(row.id, body.cut)));
     const leave = this.all("leave").find(isKept);
-    let { claims } = admission;
+    let { claims, restSince } = admission;
     for (const [age, row] of this.#ordered.entries()) {
       if (!isKept(row) || (leave !== undefined && row !== leave && this.isWithin(leave.id, [row.id]))) continue;
       this.#counting.add(row.id);
+      if (row.body.kind === "rest") restSince = row.body.takes ? Math.min(restSince ?? age, age) : null;
       if (row.body.kind !== "claim") continue;
       const before = claims;
       claims = row.body.patterns.map((pattern) => before.find((one) => one.pattern === pattern) ?? { pattern, age });
@@ -199,9 +203,9 @@ export class MemberList {
     const successor = heir !== undefined && heir !== id && this.#isNewKey(heir) ? heir : null;
     const standing = removals.length > 0 ? "removed" : leave === undefined ? "member" : "left";
     const goneRank = Math.min(removals[0]?.rank ?? Infinity, leave?.rank ?? Infinity);
-    this.seats.set(id, { ...admission, order: this.seats.size, claims, standing, goneRank, successor });
+    this.seats.set(id, { ...admission, order: this.seats.size, claims, restSince, standing, goneRank, successor });
     if (leave !== undefined && successor !== null)
-      this.#seat({ id: successor, name: admission.name, admittedBy: leave.id, claims });
+      this.#seat({ id: successor, name: admission.name, admittedBy: leave.id, claims, restSince });
   }
 
   /** The rows that replace the present recovery key. Without its consent, its own later rows have a say (VI-25). */

@@ -15,6 +15,7 @@ import type { Audit, Judge, PromiseId, Scene } from "../judge.ts";
 import { barsOf, joinBars, type Bars } from "./bars.ts";
 import { asksFor, mayHaveHappened, missingEffects, rowIn } from "./effects.ts";
 import { isValidPattern, sharedHostname } from "./globs.ts";
+import { hasClaimed } from "./owners.ts";
 import type { Sight, Sights } from "./sights.ts";
 
 /** The requests that are judged here: those that a bolt decides alone, and those in which others have a say. */
@@ -189,8 +190,8 @@ export class OrdersJudge implements Judge {
   /** A bolt claims the patterns of its server.yaml, also those that were changed while it was off, unless it may not. */
   #judgeConfigured({ server, list }: Sight): void {
     const own = list.seats.get(server.id);
-    const { patterns } = server.config;
-    if (own === undefined || own.claims.map(({ pattern }) => pattern).join() === patterns.join()) return;
+    const { patterns, takesRest } = server.config;
+    if (own === undefined || hasClaimed(own, server.config)) return;
     const { history, world } = this.#scene;
     const mayDiffer =
       list.rows.get(own.admittedBy)?.body.kind === "leave" ||
@@ -202,7 +203,10 @@ export class OrdersJudge implements Judge {
       .flatMap(({ members }) => members.flatMap(({ id, claims }) => (id === server.id ? [] : claims)));
     const isFree = (one: string): boolean =>
       isValidPattern(one) && rivals.every(({ pattern }) => sharedHostname(one, pattern) === null);
-    if (!mayDiffer && patterns.every(isFree))
+    const isRestBarred =
+      world.installer?.isMixed() === true ||
+      this.#sights.lists().some((one) => one.all("rest").some(({ origin }) => origin !== server.id));
+    if (!mayDiffer && patterns.every(isFree) && !(takesRest === true && isRestBarred))
       this.#scene.fail("P2", server, "does not claim the patterns of its server.yaml");
   }
 

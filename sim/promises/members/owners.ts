@@ -1,7 +1,9 @@
-/** P8: who owns a hostname, by trying every claim in the order of age (VI-15, VI-16, VI-22, SB-14). */
+/** P8: who owns a hostname, by trying every claim in the order of age (VI-15, VI-16, VI-22, VI-26, SB-14). */
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { RouteReport } from "../../../src/core/protocol/moves.ts";
+import type { OwnNames } from "../../../src/core/roster/rest.ts";
 import { fits, isValidHostname, normalForm, sharedHostname } from "./globs.ts";
+import type { Seat } from "./member-list.ts";
 import { differences, stateOf, type Sight } from "./sights.ts";
 
 interface Claim {
@@ -16,8 +18,32 @@ export function claimsOf({ list }: Sight): Claim[] {
     .sort((a, b) => a.age - b.age);
 }
 
+/** How reports name the claim to the hostnames that no pattern matches. */
+const rest = "(the rest)";
+
+/** The members that take the rest, oldest claim first. */
+function restClaims({ list }: Sight): Claim[] {
+  return list.members
+    .flatMap(({ id, restSince }) => (restSince === null ? [] : { bolt: id, pattern: rest, age: restSince }))
+    .sort((a, b) => a.age - b.age);
+}
+
+export function activeRestClaims(sight: Sight): Claim[] {
+  return restClaims(sight).filter(({ bolt }) => stateOf(sight, bolt) === "active");
+}
+
+function claimsTo(sight: Sight, hostname: string): Claim[] {
+  const matching = claimsOf(sight).filter(({ pattern }) => fits(pattern, hostname));
+  return matching.length > 0 ? matching : restClaims(sight);
+}
+
 function activeClaims(sight: Sight): Claim[] {
   return claimsOf(sight).filter(({ bolt }) => stateOf(sight, bolt) === "active");
+}
+
+/** Whether a bolt has the patterns of these settings, and takes the rest if they say so. */
+export function hasClaimed({ claims, restSince }: Seat, { patterns, takesRest = false }: OwnNames): boolean {
+  return claims.map(({ pattern }) => pattern).join() === patterns.join() && takesRest === (restSince !== null);
 }
 
 /** The owner, and the pattern that says so; that is null for a pin. The bolt `without` counts as draining. */
@@ -27,7 +53,7 @@ export function ownerOf(
   without?: BoltId,
 ): { readonly bolt: BoltId; readonly pattern: string | null } | null {
   const pin = sight.list.pins().get(hostname);
-  const matching = claimsOf(sight).filter(({ pattern }) => fits(pattern, hostname));
+  const matching = claimsTo(sight, hostname);
   for (const { bolt, pattern } of [...(pin === undefined ? [] : [{ bolt: pin.bolt, pattern: null }]), ...matching]) {
     const takers = sight.list.isMember(bolt) ? [bolt, sight.list.standbyOf(bolt) ?? bolt] : [];
     const taker = takers.find((one) => one !== without && stateOf(sight, one) === "active");
@@ -50,7 +76,7 @@ export function wrongInRoute(sight: Sight, asked: string, route: RouteReport): s
   const nameOf = (bolt: BoltId): string => sight.list.seats.get(bolt)?.name ?? bolt.slice(0, 12);
   const owner = ownerOf(sight, hostname);
   const pinned = sight.list.pins().get(hostname)?.bolt;
-  const others = claimsOf(sight).filter(({ bolt, pattern }) => bolt !== owner?.bolt && fits(pattern, hostname));
+  const others = claimsTo(sight, hostname).filter(({ bolt }) => bolt !== owner?.bolt);
   const text = ({ bolt, pattern }: Claim): string => `${nameOf(bolt)} ${pattern}`;
   const active = activeClaims(sight).map(text);
   const nearest = route.nearest.map(text).filter((one) => active.includes(one)).length;
@@ -83,10 +109,13 @@ export function wrongInContests(sight: Sight): string[] {
       .find(({ bolt, pattern }) => bolt !== loser.bolt && sharedHostname(loser.pattern, pattern) !== null);
     return winner === undefined ? [] : [[winner.bolt, winner.pattern, loser.bolt, loser.pattern]];
   });
+  const [taker, ...rivals] = activeRestClaims(sight);
+  if (taker !== undefined) contests.push(...rivals.map(({ bolt }) => [taker.bolt, rest, bolt, rest]));
   const { contested, bolts } = sight.status;
   const isWitnessed = contested.every(
     ({ witness, winnerPattern, loserPattern }) =>
-      isValidHostname(witness) && fits(winnerPattern, witness) && fits(loserPattern, witness),
+      winnerPattern === rest ||
+      (isValidHostname(witness) && fits(winnerPattern, witness) && fits(loserPattern, witness)),
   );
   const shown = {
     conflicts: contested.map((one) => [one.winner, one.winnerPattern, one.loser, one.loserPattern]),

@@ -16,6 +16,7 @@ import { differences, stateOf, type Sight, type Sights } from "./sights.ts";
 const commands: readonly Body["kind"][] = [
   "admit",
   "claim",
+  "rest",
   "mint",
   "remove",
   "leave",
@@ -96,8 +97,9 @@ export function shownJudge(scene: Scene, sights: Sights): Judge {
 /** The hostnames whose owners are most likely wrong: those of conflicts, pinned ones, and one for each claim. */
 function probesOf(sight: Sight): string[] {
   const witnesses = sight.status.contested.map(({ witness }) => witness);
+  const unclaimed = sight.list.members.some(({ restSince }) => restSince !== null) ? ["nobody.invalid"] : [];
   const claimed = claimsOf(sight).flatMap(({ pattern }) => sharedHostname(pattern, "*") ?? []);
-  return [...new Set([...witnesses, ...sight.list.pins().keys(), ...claimed])].slice(0, probesMax);
+  return [...new Set([...witnesses, ...sight.list.pins().keys(), ...unclaimed, ...claimed])].slice(0, probesMax);
 }
 
 export function wrongInStatus({ server, status, list }: Sight): string[] {
@@ -116,13 +118,23 @@ export function wrongInStatus({ server, status, list }: Sight): string[] {
     ...(isShownAsIn && !list.isMember(server.id) ? ["calls itself a member, and is none by its own rows"] : []),
   ];
   if (!list.isMember(server.id) || status.phase !== "member") return found;
-  const shown = status.bolts.map(({ id, name, order, patterns, marks }) => {
-    return { id, name, order, patterns, fence: marks.includes("fenced"), standby: status.standbys?.[id] ?? null };
+  const shown = status.bolts.map(({ id, name, order, patterns, takesRest, marks }) => {
+    // An earlier release leaves the field out.
+    const rest = Boolean(takesRest as boolean | undefined);
+    return { id, name, order, patterns, rest, fence: marks.includes("fenced"), standby: status.standbys?.[id] ?? null };
   });
   if (shown.length !== list.members.length) return [`shows ${shown.length} members, not ${list.members.length}`];
-  const wrong = list.members.flatMap(({ id, name, order, claims }, at) => {
+  const wrong = list.members.flatMap(({ id, name, order, claims, restSince }, at) => {
     const patterns = claims.map(({ pattern }) => pattern);
-    const truth = { id, name, order, patterns, fence: list.isFenced(id), standby: list.standbyOf(id) };
+    const truth = {
+      id,
+      name,
+      order,
+      patterns,
+      rest: restSince !== null,
+      fence: list.isFenced(id),
+      standby: list.standbyOf(id),
+    };
     return differences(`the status of ${name}`, shown[at] ?? {}, truth);
   });
   return [...found, ...wrong.slice(0, 1)];

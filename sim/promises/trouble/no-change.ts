@@ -207,8 +207,9 @@ function isChanged(before: StatusReport | null, server: SimProcess): boolean {
 }
 
 function settingsIn({ digest, policy, pair, bolts, licence }: StatusReport): unknown {
-  const ofBolts = bolts.map(({ patterns, marks, staleAfterMs, intervalMs, addresses }) => [
+  const ofBolts = bolts.map(({ patterns, takesRest, marks, staleAfterMs, intervalMs, addresses }) => [
     patterns,
+    takesRest,
     marks.includes("draining"),
     staleAfterMs,
     intervalMs,

@@ -13,12 +13,13 @@ export interface ServerSettings {
   readonly name: string;
   readonly isStandalone: boolean;
   readonly patterns: readonly string[];
+  readonly takesRest?: boolean | undefined;
   readonly peers: PeerSettings | null;
 }
 
 export function settingsOf(scenario: Scenario, name: string): ServerSettings {
-  const isStandalone = scenario.bolts.each[name]?.standalone === true;
-  return { name, isStandalone, patterns: patternsOf(scenario, name), peers: peersOf(scenario, name) };
+  const { standalone: isStandalone = false, take_rest: takesRest } = scenario.bolts.each[name] ?? {};
+  return { name, isStandalone, patterns: patternsOf(scenario, name), takesRest, peers: peersOf(scenario, name) };
 }
 
 export function serverYaml({ bolts }: Scenario, settings: ServerSettings, address: ServerAddress): string {
@@ -31,6 +32,7 @@ export function serverYaml({ bolts }: Scenario, settings: ServerSettings, addres
     spanner_id: own?.spanner_id ?? bolts.spanner_id,
     name,
     patterns,
+    take_rest: settings.takesRest,
     snapshot: {
       tier1_interval: durationText(own?.tier1 ?? bolts.tier1),
       tier2_interval: durationText(own?.tier2 ?? bolts.tier2),

@@ -162,9 +162,14 @@ export const memberSteps = [
   }),
   stepKind("claim", {
     about: "A bolt changes its patterns, as a reload would.",
-    fields: { bolt: name("The bolt."), patterns },
+    fields: {
+      bolt: name("The bolt."),
+      patterns,
+      take_rest: z.boolean().optional().describe("Whether it also takes the hostnames that no pattern matches."),
+    },
     answers: ["reconfigured"],
-    play: (step, operator) => operator.reload(step.bolt, step.id, { patterns: step.patterns }),
+    play: (step, operator) =>
+      operator.reload(step.bolt, step.id, { patterns: step.patterns, takesRest: step.take_rest }),
   }),
   stepKind("repoint", {
     about: "One more address of a bolt is noted.",

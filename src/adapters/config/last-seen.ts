@@ -9,20 +9,28 @@ import { z } from "zod";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { parsePattern } from "../../core/pattern/glob.ts";
 import { overlap } from "../../core/pattern/overlap.ts";
+import { claimTexts, restPattern, restRefusal } from "../../core/roster/rest.ts";
 import { loadText } from "../os/files.ts";
 import { Refused } from "../os/refused.ts";
+import { tooOldForRest } from "../status/bolt-state.ts";
 import type { StatusJson } from "../status/status-json.ts";
 
 const patterns = z.array(z.string()).readonly();
 const lastSeen = z.object({
-  claims: z.object({ own: patterns, others: z.array(z.object({ name: z.string(), patterns })) }).nullable(),
+  claims: z
+    .object({
+      own: patterns,
+      others: z.array(z.object({ name: z.string(), patterns })),
+      older: z.array(z.string()).optional(),
+    })
+    .nullable(),
   drains: z.record(z.string(), z.object({ sinceMs: z.number(), incarnation: z.number().nullable() })),
   multicastPeers: z.array(z.string()).optional(),
   unended: z.array(z.string()).optional(),
 });
 
 export type LastSeen = z.output<typeof lastSeen>;
-/** The patterns of this bolt and of the other active ones. */
+/** The `claimTexts` of this bolt and of the other active ones, and the names of those that are too old for the rest. */
 export type Claims = NonNullable<LastSeen["claims"]>;
 
 const limitBytes = 32 * 1_024 * 1_024;
@@ -47,14 +55,25 @@ export function claimsOf({ phase, self, bolts }: StatusJson): Claims | null {
   const own = bolts.find(({ id }) => id === self);
   if (phase !== "member" || own === undefined) return null;
   const others = bolts.filter((bolt) => bolt !== own && !bolt.marks.some((mark) => inactiveMarks.has(mark)));
-  return { own: own.patterns, others: others.map((bolt) => ({ name: bolt.name, patterns: bolt.patterns })) };
+  return {
+    own: claimTexts(own),
+    others: others.map((bolt) => ({ name: bolt.name, patterns: claimTexts(bolt) })),
+    older: tooOldForRest(bolts).map(({ name }) => name),
+  };
 }
 
-/** A refusal for each new pattern that overlaps another bolt's. Patterns that are claimed already pass. */
-export function overlapsOf(wanted: readonly string[], { own, others }: Claims): (Refusal & { value: string })[] {
+/** A refusal for each of these `claimTexts` that is new and cannot be claimed. Those that are claimed already pass. */
+export function overlapsOf(
+  wanted: readonly string[],
+  { own, others, older = [] }: Claims,
+): (Refusal & { value: string })[] {
   return wanted
     .filter((value) => !own.includes(value))
     .flatMap((value) => {
+      if (value === restPattern.text) {
+        const refusal = restRefusal(others.find((other) => other.patterns.includes(value))?.name, older);
+        return refusal === null ? [] : [{ ...refusal, value }];
+      }
       const pattern = parsePattern(value);
       for (const { name, patterns: claimed } of others) {
         for (const text of claimed) {

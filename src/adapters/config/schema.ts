@@ -89,6 +89,7 @@ const spanner = z.strictObject({
     .max(rowLimits.patterns)
     .default([])
     .describe("Hostnames of envoys that belong to this bolt."),
+  take_rest: z.boolean().default(false).describe("Also take every hostname that no bolt's pattern matches."),
   snapshot: z
     .strictObject({
       tier1_interval: interval("1h").prefault("30s").describe("How often counters are sent to all bolts."),

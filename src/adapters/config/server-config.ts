@@ -16,7 +16,7 @@ import { lintServerFile } from "./server-lint.ts";
 import type { Advertised } from "./advertise.ts";
 import { peerSettingsOf, peersProblems } from "./peers.ts";
 import type { PeerSettings } from "../../core/protocol/pair.ts";
-import { signInProblems, type SignInSettings } from "./sign-in.ts";
+import { signInProblems, signInWarnings, type SignInSettings } from "./sign-in.ts";
 
 /** All paths are absolute, all spans in microseconds. */
 export interface ServerConfig {
@@ -28,6 +28,7 @@ export interface ServerConfig {
   readonly name: string;
   /** In the order of the file, in normal form, each once. */
   readonly patterns: readonly string[];
+  readonly takesRest: boolean;
   readonly grpcListen: ListenAddress;
   readonly apiListen: ListenAddress;
   /** Where the pages are served; null means at the address of the API. */
@@ -94,6 +95,8 @@ export type ConfigResult =
       readonly config: ServerConfig;
       /** Values that are valid and used as written, but cannot be what their writer meant. */
       readonly lintWarnings: readonly Problem[];
+      /** Values that may be meant as written. Unlike the others, they pass `config validate`. */
+      readonly warnings: readonly Problem[];
     }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
@@ -117,7 +120,8 @@ export function readServerConfig(text: string, file: string | null, machine: Hos
   const lintWarnings = lintServerFile(read, machine.folder);
   if (problems.length > 0 || hostname === undefined)
     return { ok: false, problems: [...problems, ...lintWarnings].sort((a, b) => a.line - b.line) };
-  return { ok: true, config: deepFreeze(resolve(read.value, file, hostname, machine)), lintWarnings };
+  const warnings = signInWarnings(read.value.sign_in, read.problemAt);
+  return { ok: true, config: deepFreeze(resolve(read.value, file, hostname, machine)), lintWarnings, warnings };
 }
 
 /** Problems between several keys. */
@@ -213,6 +217,7 @@ function resolve(file: ServerFile, path: string | null, hostname: string, machin
     spannerId: spanner.spanner_id ?? "",
     name: nameOf(file, hostname, machine),
     patterns: spanner.patterns,
+    takesRest: spanner.take_rest,
     grpcListen: server.grpc_listen,
     apiListen: server.api_listen,
     webListen: server.web_listen ?? null,

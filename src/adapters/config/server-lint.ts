@@ -31,6 +31,7 @@ export function lintServerFile({ value: file, problemAt }: YamlFile<ServerFile>,
     ...Object.entries(server.tls).flatMap(([key, path]) => one(["server", "tls", key], path, inData)),
     ...each(["server", "tls_sans"], server.tls_sans, lintHost),
     ...each(["spanner", "patterns"], spanner.patterns, lintRange),
+    ...each(["spanner", "patterns"], spanner.take_rest ? spanner.patterns : [], lintBesideRest),
     ...each(["policy", "accept"], policy.accept === "all" ? [] : policy.accept, lintAccept),
   ].sort((a, b) => a.line - b.line);
 }
@@ -45,6 +46,11 @@ function pathFrom(folder: string): Judge {
     if (lintWarning === undefined) return undefined;
     return `${lintWarning} As written it means ${quoted(posix.resolve(folder, path))}; move its files if you change it.`;
   };
+}
+
+function lintBesideRest(pattern: string): string | undefined {
+  if (pattern !== "*") return undefined;
+  return "This pattern leaves no rest, and no hostname for other bolts; with take_rest, leave it out.";
 }
 
 function lintToldHost(host: string): string | undefined {

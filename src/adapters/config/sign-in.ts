@@ -119,6 +119,21 @@ export function signInProblems(
   ];
 }
 
+/** Finds the rules that are valid, but may let in the jobs of a neighbor whose name begins like the one meant. */
+export function signInWarnings(
+  { jobs }: SignInSettings,
+  problemAt: (path: Path, complaint: Complaint) => Problem,
+): Problem[] {
+  return jobs.flatMap(({ rules }, index) =>
+    rules.flatMap(({ claims }, n) => {
+      const value = acceptedValues(claims, "sub").find((subject) => /[^:/|]\*$/u.test(subject));
+      if (value === undefined) return [];
+      const message = `This prefix ends inside a name, so it also matches ${value.slice(0, -1)}-other; end it at a separator such as a colon.`;
+      return [problemAt(["sign_in", "jobs", index, "rules", n, "claims", "sub"], { message, value })];
+    }),
+  );
+}
+
 function issuerFault(job: JobSettings, earlier: readonly JobSettings[]): string | null {
   if (earlier.some((one) => one.issuer === job.issuer))
     return "This issuer is listed twice; join its rules in one list.";

@@ -6,33 +6,47 @@ export interface BoltSettings {
   readonly spannerId: string;
   readonly name?: string | undefined;
   readonly patterns?: readonly string[] | undefined;
+  readonly takeRest?: boolean | undefined;
   readonly hostname?: string | undefined;
 }
 
 /** `text` is a valid server.yaml. The values are not checked. Undefined when a section to change is an alias. */
 export function withBoltSettings(text: string, settings: BoltSettings): string | undefined {
   const document = parseDocument(text.replaceAll("\r\n", "\n"));
-  const changes = [
+  for (const [section, key, value] of changesOf(settings)) {
+    if (value !== undefined && !setValue(document, section, key, value)) return undefined;
+  }
+  // Releases before 0.5.0 refuse the key, whatever its value.
+  if (settings.takeRest === false) document.deleteIn(["spanner", "take_rest"]);
+  const changed = document.toString({ lineWidth: 0, flowCollectionPadding: false });
+  return text.includes("\r\n") ? changed.replaceAll("\n", "\r\n") : changed;
+}
+
+/** The keys that get a value, as in `spanner.name`. */
+export function givenKeys(settings: BoltSettings): string[] {
+  return changesOf(settings).flatMap(([section, key, value]) => (value === undefined ? [] : `${section}.${key}`));
+}
+
+type Value = string | true | readonly string[];
+
+function changesOf(settings: BoltSettings): readonly (readonly [string, string, Value | undefined])[] {
+  return [
     ["server", "hostname", settings.hostname],
     ["spanner", "mode", "spanner"],
     ["spanner", "spanner_id", settings.spannerId],
     ["spanner", "name", settings.name],
     ["spanner", "patterns", settings.patterns],
-  ] as const;
-  for (const [section, key, value] of changes) {
-    if (value !== undefined && !setValue(document, section, key, value)) return undefined;
-  }
-  const changed = document.toString({ lineWidth: 0, flowCollectionPadding: false });
-  return text.includes("\r\n") ? changed.replaceAll("\n", "\r\n") : changed;
+    ["spanner", "take_rest", settings.takeRest === true ? true : undefined],
+  ];
 }
 
-function setValue(document: Document, section: string, key: string, value: string | readonly string[]): boolean {
+function setValue(document: Document, section: string, key: string, value: Value): boolean {
   if (!isMap(document.contents)) document.contents = document.createNode({});
   const found = document.get(section, true);
   if (found === undefined || isScalar(found)) document.set(section, document.createNode({}));
   const map = document.get(section, true);
   if (!isMap(map)) return false;
   // Plain text goes into the scalar that is there, which keeps its comment.
-  map.set(key, typeof value === "string" ? value : document.createNode(value, { flow: true }));
+  map.set(key, typeof value !== "object" ? value : document.createNode(value, { flow: true }));
   return true;
 }

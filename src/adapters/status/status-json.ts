@@ -47,6 +47,10 @@ const boltSchema = z
     name: z.string(),
     order: z.number(),
     patterns: strings,
+    takesRest: z
+      .boolean()
+      .exactOptional()
+      .describe("Whether it takes the hostnames that no pattern matches. Left out by a server before 0.5.0."),
     marks: z.array(mark),
     counters: countersSchema,
     ageMs: z.number().nullable().describe("The age of its newest heartbeat; null without one, 0 for this bolt."),

@@ -2,6 +2,7 @@
 import { joinBytesMax } from "../../core/roster/row.ts";
 import { assertNever } from "../../core/kernel/assert.ts";
 import type { SignatureReport, VersionReport } from "../../core/protocol/policy.ts";
+import { restPattern } from "../../core/roster/rest.ts";
 import { countText, progressText, shortId } from "../wording/amount-text.ts";
 import type { BoltJson, StatusJson } from "./status-json.ts";
 
@@ -35,6 +36,11 @@ export interface RosterTrouble {
 
 export function rosterTroubles(status: StatusJson): RosterTrouble[] {
   const conflicts = status.contested.map(({ winner, winnerPattern, loser, loserPattern, witness }) => {
+    if (winnerPattern === restPattern.text) {
+      const text = `${nameOf(status, winner)} and ${nameOf(status, loser)} both take the rest; the first has it`;
+      const next = `remove spanner.take_rest on one of the two, and reload it`;
+      return { label: "conflict", title: "Pattern conflict", text, next };
+    }
     const names = `${nameOf(status, winner)} (${winnerPattern}) over ${nameOf(status, loser)} (${loserPattern})`;
     const next = `change spanner.patterns of ${nameOf(status, loser)}`;
     return { label: "conflict", title: "Pattern conflict", text: `${names}, for example at ${witness}`, next };

@@ -12,6 +12,7 @@ import { diskText, isDead, rosterTroubles, nameOf } from "../status/trouble-text
 import type { BoltJson, SightingJson, StatusJson } from "../status/status-json.ts";
 import { listedTotal, listedByBolt } from "../status/unserved-json.ts";
 import { noEnvoys } from "../../core/protocol/fleet.ts";
+import { claimTexts } from "../../core/roster/rest.ts";
 
 /** A bolt with the counts of a list of its envoys. Its own `counters`, in the JSON, are those of its last heartbeat. */
 export type BoltRow = BoltJson & { readonly listed: Counters };
@@ -51,7 +52,7 @@ export const boltColumns: readonly Column<BoltRow>[] = [
     sortKey: ({ skewMs }) => skewMs,
     released: { name: "SKEW", of: ({ skewMs }) => skewText(skewMs) },
   },
-  { name: "PATTERNS", wide: true, of: ({ patterns }) => patterns.join(", ") },
+  { name: "PATTERNS", wide: true, of: (bolt) => claimTexts(bolt).join(", ") },
   { name: "ADDRESS", wide: true, of: ({ addresses }) => addresses.grpc.join(", ") },
   { name: "VERSION", wide: true, of: ({ version }) => version ?? "-" },
 ];

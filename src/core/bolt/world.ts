@@ -192,6 +192,7 @@ export class SharedWorld implements World {
     this.config = {
       ...this.config,
       patterns: settings.patterns,
+      takesRest: settings.takesRest,
       tier1Us: micros(settings.tier1Ms * 1000),
       tier2Us: micros(settings.tier2Ms * 1000),
       checkinUs: micros(settings.checkinMs * 1000),

@@ -27,6 +27,8 @@ export interface Bundle {
 /** Settings an operator may change while the server runs. */
 export interface LiveSettings {
   readonly patterns: readonly string[];
+  /** No unless given. */
+  readonly takesRest?: boolean | undefined;
   readonly tier1Ms: number;
   readonly tier2Ms: number;
   /** The interval between check-ins of an agent. */

@@ -61,6 +61,7 @@ export interface BoltReport {
   readonly name: string;
   readonly order: number;
   readonly patterns: readonly string[];
+  readonly takesRest: boolean;
   readonly marks: readonly Mark[];
   readonly counters: Counters;
   /** Age of the newest beacon; null without one, 0 for this bolt. */

@@ -58,6 +58,8 @@ export interface BoltConfig {
   readonly spannerId: string;
   readonly name: string;
   readonly patterns: readonly string[];
+  /** Whether it takes the hostnames that no pattern matches; no unless given. */
+  readonly takesRest?: boolean | undefined;
   readonly addresses: { readonly grpc: readonly string[]; readonly api: readonly string[] };
   readonly tier1Us: Micros;
   readonly tier2Us: Micros;

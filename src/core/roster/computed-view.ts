@@ -33,6 +33,7 @@ export const rowCountWarning = 100_000;
 export const reportedKinds: ReadonlySet<Body["kind"]> = new Set([
   "admit",
   "claim",
+  "rest",
   "mint",
   "remove",
   "leave",

@@ -47,6 +47,7 @@ export function extendWalk(
       }
       case "genesis":
       case "claim":
+      case "rest":
       case "remove":
       case "recovery":
       case "leave":

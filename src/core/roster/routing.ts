@@ -1,7 +1,8 @@
 /**
  * Decides which bolt a hostname belongs to: the bolt that it is pinned to, or else the active bolt with the oldest
- * matching pattern (VI-15, VI-16, VI-22). A bolt is not active while it is fenced (declared dead), or while
- * its PROFILE says that it is draining or leaving. Its hostnames then go to its standby, if it has one (SB-14).
+ * matching pattern (VI-15, VI-16, VI-22). If no member's pattern matches, the claims to the rest decide alike (VI-26).
+ * A bolt is not active while it is fenced (declared dead), or while its PROFILE says that it is draining or leaving.
+ * Its hostnames then go to its standby, if it has one (SB-14).
  */
 import type { BoltId } from "../kernel/id.ts";
 import { parsePattern, type Pattern } from "../pattern/glob.ts";
@@ -9,6 +10,7 @@ import type { Hostname } from "../pattern/hostname.ts";
 import { nearest } from "../pattern/nearest.ts";
 import { buildTable, type EntryFilter, type Entry, type PatternTable } from "../pattern/table.ts";
 import type { ServiceState } from "./profile.ts";
+import { restPattern } from "./rest.ts";
 import { compareRows } from "./row.ts";
 import type { Age, Contest, Member, HostnamePin } from "./view.ts";
 
@@ -60,22 +62,27 @@ export class Routing {
   readonly input: RoutingInput;
   readonly #states = new Map<BoltId, PatternOwner["state"]>();
   readonly #table: PatternTable<PatternOwner>;
+  /** The claims to the rest, oldest first. */
+  readonly #rest: readonly Entry<PatternOwner>[];
   #contests: readonly Contest[] | undefined;
 
   /** `stateOf` gives the state in a bolt's PROFILE, or `active` if it has none. Invalid patterns match nothing. */
   constructor(input: RoutingInput, stateOf: (bolt: BoltId) => ServiceState) {
     this.input = input;
     const entries: Entry<PatternOwner>[] = [];
-    for (const { id, name, patterns } of input.members) {
+    const takers: Entry<PatternOwner>[] = [];
+    for (const { id, name, patterns, rest } of input.members) {
       const state = input.fenced.has(id) ? "fenced" : stateOf(id);
       this.#states.set(id, state);
+      if (rest !== null) takers.push({ pattern: restPattern, owner: { bolt: id, name, state, age: rest } });
       for (const { pattern: text, age } of patterns) {
         const parsed = parsePattern(text);
         if (parsed.ok) entries.push({ pattern: parsed.value, owner: { bolt: id, name, state, age } });
       }
     }
     // Sorting is stable, so claims of one age stay in the order of their bolt.
-    this.#table = buildTable(entries.sort((a, b) => compareRows(a.owner.age, b.owner.age)));
+    this.#table = buildTable(entries.sort(byAge));
+    this.#rest = takers.sort(byAge);
   }
 
   /** The route of a hostname: its pin, else the oldest claim of an active bolt other than `except`. */
@@ -83,7 +90,8 @@ export class Routing {
     const pin = this.pin(hostname);
     const pinned = pin && this.#served({ owner: pin, pattern: null }, except);
     if (pinned !== undefined) return pinned;
-    const found = this.#table.find(hostname, (owner) => this.#serving(owner, except) !== undefined);
+    const isServed = (owner: PatternOwner): boolean => this.#serving(owner, except) !== undefined;
+    const found = this.#table.find(hostname, isServed) ?? this.#restOf(hostname).find(({ owner }) => isServed(owner));
     return found && this.#served(found, except);
   }
 
@@ -112,7 +120,17 @@ export class Routing {
 
   /** Every claim that matches, oldest first, whatever the state of its bolt. */
   claims(hostname: Hostname): readonly Entry<PatternOwner>[] {
-    return this.#table.findAll(hostname);
+    return [...this.#table.findAll(hostname), ...this.#restOf(hostname)];
+  }
+
+  /** The claims to the rest, if the hostname is part of it. That of a drained or dead bolt's pattern is not. */
+  #restOf(hostname: Hostname): readonly Entry<PatternOwner>[] {
+    return this.#rest.length === 0 || this.#table.find(hostname) === undefined ? this.#rest : [];
+  }
+
+  /** The active bolts that take the rest, oldest claim first. There are several only after a split or a drain. */
+  restTakers(): readonly PatternOwner[] {
+    return this.#rest.map(({ owner }) => owner).filter(isActive);
   }
 
   /** The claims of active bolts that come closest to a hostname, as suggestions after a typing error. */
@@ -137,7 +155,7 @@ export class Routing {
 
   /** Claims that lose hostnames to an older claim of another active bolt, each with the oldest such claim. */
   contests(): readonly Contest[] {
-    return (this.#contests ??= this.#findContests());
+    return (this.#contests ??= [...this.#findContests(), ...this.#restContests()]);
   }
 
   #findContests(): readonly Contest[] {
@@ -151,6 +169,19 @@ export class Routing {
       const { bolt: winner, claimedPattern: winnerPattern, witness } = found;
       return [{ winner, winnerPattern, loser: owner.bolt, loserPattern: pattern.text, witness }];
     });
+  }
+
+  #restContests(): readonly Contest[] {
+    const [first, ...later] = this.restTakers();
+    if (first === undefined) return [];
+    const { text } = restPattern;
+    return later.map(({ bolt }) => ({
+      winner: first.bolt,
+      winnerPattern: text,
+      loser: bolt,
+      loserPattern: text,
+      witness: "",
+    }));
   }
 
   /** The oldest claim that passes the filter and shares a hostname with the pattern. */
@@ -179,6 +210,10 @@ function directSuccessorOf({ id, age, standing }: Member, byId: RoutingInput["by
   if (standing.status !== "removed") return null;
   for (const one of byId.values()) if (one.sponsor === id && one.id !== id && one.age.id === age.id) return one.id;
   return null;
+}
+
+function byAge(a: Entry<PatternOwner>, b: Entry<PatternOwner>): number {
+  return compareRows(a.owner.age, b.owner.age);
 }
 
 function isActive(owner: PatternOwner): boolean {

@@ -44,6 +44,7 @@ export const kindCodes: { readonly [K in KnownBody["kind"]]: number } = {
   rollout: 22,
   pause: 23,
   vouch: 24,
+  rest: 25,
 };
 
 const readers: ReadonlyMap<number, (reader: Reader) => KnownBody> = new Map([
@@ -67,6 +68,7 @@ const readers: ReadonlyMap<number, (reader: Reader) => KnownBody> = new Map([
   [kindCodes.rollout, readRolloutRow],
   [kindCodes.pause, readPauseRow],
   [kindCodes.vouch, (): KnownBody => ({ kind: "vouch" })],
+  [kindCodes.rest, (reader): KnownBody => ({ kind: "rest", takes: reader.flag() })],
 ]);
 
 /** The bytes of a body. */
@@ -121,6 +123,9 @@ function writeBody(writer: Writer, body: KnownBody): void {
       return;
     case "claim":
       return writeTexts(writer, body.patterns);
+    case "rest":
+      writer.byte(Number(body.takes));
+      return;
     case "leave":
       return writeLeave(writer, body);
     case "remove":

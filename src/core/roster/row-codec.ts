@@ -79,6 +79,7 @@ export function namedRows(body: Body): readonly RowId[] {
     case "genesis":
     case "mint":
     case "claim":
+    case "rest":
     case "leave":
     case "takeover":
     case "policy":
@@ -145,6 +146,7 @@ export function innerProofs(row: Row): readonly InnerProof[] {
     case "mint":
     case "revoke":
     case "claim":
+    case "rest":
     case "remove":
     case "takeover":
     case "pin":

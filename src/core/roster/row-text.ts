@@ -15,6 +15,8 @@ export function rowText({ message: { origin, body } }: SignedRow, name: (bolt: B
       return `admission of ${body.name} by ${name(origin)}`;
     case "claim":
       return `claim of ${name(origin)} to its patterns`;
+    case "rest":
+      return `${body.takes ? "claim" : "end of the claim"} of ${name(origin)} to the rest`;
     case "leave":
       return `leave of ${name(origin)}`;
     case "remove":

@@ -51,6 +51,7 @@ function allowsFirstRow({ body }: Row, key: BoltId): boolean {
     case "mint":
     case "revoke":
     case "claim":
+    case "rest":
     case "remove":
     case "takeover":
     case "pin":

@@ -73,9 +73,14 @@ export interface Claim {
   readonly kind: "claim";
   readonly patterns: readonly string[];
 }
+/** Takes the hostnames that no pattern matches, or gives them up; `rest.ts` has the rules. */
+export interface Rest {
+  readonly kind: "rest";
+  readonly takes: boolean;
+}
 export interface Leave {
   readonly kind: "leave";
-  /** A key that was never a member and inherits patterns, age and placements. `consent` is that key's signature. */
+  /** A key that was never a member and inherits its hostnames, age and placements. `consent` is that key's signature. */
   readonly successor: { readonly key: BoltId; readonly consent: Uint8Array } | null;
 }
 export interface Remove {
@@ -188,6 +193,7 @@ export type Body =
   | Revoke
   | Admit
   | Claim
+  | Rest
   | Leave
   | Remove
   | Takeover

@@ -37,6 +37,8 @@ export interface Member {
   readonly sponsor: BoltId;
   readonly age: Age;
   readonly patterns: readonly ClaimedPattern[];
+  /** The age of its claim to the rest; null without one. */
+  readonly rest: Age | null;
   /** The addresses at admission; a PROFILE may have newer ones. */
   readonly addresses: Addresses;
   readonly standing: MemberStanding;
@@ -68,7 +70,7 @@ export interface Invite {
   readonly admits: readonly { readonly key: BoltId; readonly row: RowId; readonly counts: boolean }[];
 }
 
-/** Two members claim the same hostnames, for example `witness`; the older claim wins. */
+/** Two members claim the same hostnames, for example `witness`, which is empty for the rest. The older claim wins. */
 export interface Contest {
   readonly winner: BoltId;
   readonly winnerPattern: string;

@@ -52,6 +52,7 @@ interface Admission {
   readonly age: Age;
   readonly name: string;
   readonly patterns: readonly ClaimedPattern[];
+  readonly rest: Age | null;
   readonly addresses: Addresses;
 }
 
@@ -166,13 +167,16 @@ class Walk {
         leave,
       };
       const counting = log.filter((row) => ownRowCounts(row.message.id, unclaimed, this.#index));
-      const patterns = patternsAfterClaims(admission.patterns, counting);
-      this.#admitted.set(admission.key, { member: { ...unclaimed.member, patterns }, removes, leave });
+      const claims = {
+        patterns: patternsAfterClaims(admission.patterns, counting),
+        rest: restAfterClaims(admission.rest, counting),
+      };
+      this.#admitted.set(admission.key, { member: { ...unclaimed.member, ...claims }, removes, leave });
       this.#addCandidates(counting);
       next =
         leave === null || successor === null
           ? undefined
-          : { ...admission, key: successor, admittedBy: leave.message.id, sponsor: admission.key, patterns };
+          : { ...admission, key: successor, admittedBy: leave.message.id, sponsor: admission.key, ...claims };
     }
   }
 
@@ -273,12 +277,12 @@ class Candidates {
 
 function admissionOf(key: BoltId, admittedBy: RowId, sponsor: BoltId, age: Age, claimed: MemberDetails): Admission {
   const patterns = claimed.patterns.map((pattern) => ({ pattern, age }));
-  return { key, admittedBy, sponsor, age, name: claimed.name, patterns, addresses: claimed.addresses };
+  return { key, admittedBy, sponsor, age, name: claimed.name, patterns, rest: null, addresses: claimed.addresses };
 }
 
 function memberOf(admission: Admission, order: number, standing: Member["standing"]): Member {
-  const { key, admittedBy, sponsor, age, name, patterns, addresses } = admission;
-  return { id: key, order, name, admittedBy, sponsor, age, patterns, addresses, standing };
+  const { key, admittedBy, sponsor, age, name, patterns, rest, addresses } = admission;
+  return { id: key, order, name, admittedBy, sponsor, age, patterns, rest, addresses, standing };
 }
 
 /**
@@ -298,4 +302,13 @@ function patternsAfterClaims(
     patterns = message.body.patterns.map((pattern) => held.get(pattern) ?? { pattern, age });
   }
   return patterns;
+}
+
+/** The age of the claim to the rest after these rows. Like a pattern, it keeps its age while it is kept. */
+function restAfterClaims(before: Age | null, counting: readonly SignedRow[]): Age | null {
+  let age = before;
+  for (const { message } of counting) {
+    if (message.body.kind === "rest") age = message.body.takes ? (age ?? { rank: message.rank, id: message.id }) : null;
+  }
+  return age;
 }

@@ -46,6 +46,7 @@ export const judgedTexts: Readonly<Record<Row["body"]["kind"], string>> = {
   pin: "pin",
   recovery: "recovery",
   vouch: "vouch",
+  rest: "rest",
   inert: "inert",
 };
 

@@ -17,6 +17,7 @@ import type { ServerContext } from "./server-context.ts";
 import type { BoltId } from "../../core/kernel/id.ts";
 import type { DiskWatch } from "./disk-watch.ts";
 import type { AdminAnswer } from "../../core/protocol/admin.ts";
+import { claimTexts } from "../../core/roster/rest.ts";
 
 /** How long the peers get to report that the other bolt has given the pattern up. */
 const catchUpMs = 3_000;
@@ -55,7 +56,7 @@ export function isUseless(bolt: Bolt, monitor: Monitor): boolean {
   const status = bolt.view(monotonicUs());
   if (
     monitor.overlap(status) === null ||
-    status.bolts.some(({ id, patterns }) => id === status.self && patterns.length > 0)
+    status.bolts.some((one) => one.id === status.self && claimTexts(one).length > 0)
   )
     return false;
   const { ledger } = bolt;

@@ -25,6 +25,7 @@ export function boltConfigOf(ctx: ServerContext, ports: Ports): BoltConfig {
     spannerId: config.spannerId,
     name: config.name,
     patterns: config.patterns,
+    takesRest: config.takesRest,
     addresses: addressesOf(config, ports),
     tier1Us: config.tier1Us,
     checkinUs: config.checkinUs,
@@ -49,6 +50,7 @@ export function boltConfigOf(ctx: ServerContext, ports: Ports): BoltConfig {
 export function liveSettingsOf(config: ServerConfig, tls: TlsMaterial, license: Uint8Array): LiveSettings {
   return {
     patterns: config.patterns,
+    takesRest: config.takesRest,
     tier1Ms: toMs(config.tier1Us),
     tier2Ms: toMs(config.tier2Us),
     checkinMs: toMs(config.checkinUs),

@@ -16,6 +16,7 @@ import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
 import { DamagedSetting } from "../../core/kernel/stored-settings.ts";
+import { claimTexts } from "../../core/roster/rest.ts";
 import { problemText, summaryOfProblems, warningText } from "../../adapters/yaml/problem.ts";
 import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
 import { createBoundedVerifier } from "../../adapters/crypto/bounded-verifier.ts";
@@ -236,7 +237,7 @@ function configSources(options: Options): ConfigSources {
 function writtenPatterns(options: Options): readonly string[] | null {
   try {
     const read = loadServerConfig(configSources(options));
-    return read.ok ? read.config.patterns : null;
+    return read.ok ? claimTexts(read.config) : null;
   } catch (caught) {
     if (caught instanceof Refused) return null;
     throw caught;
@@ -249,7 +250,7 @@ function readConfig(options: Options, warn: (text: string) => void): ServerConfi
   try {
     const read = loadServerConfig(sources);
     if (read.ok) {
-      for (const problem of read.lintWarnings) warn(warningText(problem));
+      for (const problem of [...read.lintWarnings, ...read.warnings]) warn(warningText(problem));
       return read.config;
     }
     for (const problem of read.problems) process.stderr.write(`${problemText(problem)}\n`);

@@ -27,10 +27,11 @@ import type { StatusJson } from "../../adapters/status/status-json.ts";
 import { isDead } from "../../adapters/status/trouble-text.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { toMs } from "../../core/kernel/time.ts";
+import { claimTexts } from "../../core/roster/rest.ts";
 import { FindingLog, type OnEvent } from "./finding-log.ts";
 
 export interface MonitorOptions {
-  readonly config: Pick<ServerConfig, "file" | "dataDir" | "tls" | "patterns" | "checks" | "multicast">;
+  readonly config: Pick<ServerConfig, "file" | "dataDir" | "tls" | "patterns" | "takesRest" | "checks" | "multicast">;
   readonly tls: Certificates;
   readonly log: Log;
   readonly onEvent?: OnEvent;
@@ -54,7 +55,7 @@ export class Monitor {
   readonly #seenFile: BackgroundFile;
   #tls: Certificates;
   #tlsChecked: { readonly stamp: string; readonly findings: readonly Finding[] } = { stamp: "", findings: [] };
-  /** The patterns of server.yaml as it was last read. */
+  /** The `claimTexts` of server.yaml as it was last read. */
   #patterns: readonly string[];
   /** The cached result of `overlap`, and the claims that it was computed from. */
   #overlap: { readonly of: Claims; readonly refusal: Refusal | null } | null = null;
@@ -73,7 +74,7 @@ export class Monitor {
     this.#seenFile = new BackgroundFile(lastSeenPath(options.config.dataDir), secretFileMode);
     this.#log = new FindingLog(options.log, options.onEvent, this.#seen.unended);
     this.#tls = options.tls;
-    this.#patterns = options.config.patterns;
+    this.#patterns = claimTexts(options.config);
     this.#thresholds = options.config.checks;
     this.#backups = loadLastBackups(options.config.dataDir);
     this.#backupsFile = new BackgroundFile(lastBackupsPath(options.config.dataDir), secretFileMode);
@@ -164,8 +165,8 @@ export class Monitor {
   }
 
   /** `read` is null when server.yaml could not be read. */
-  onReloaded(read: Pick<ServerConfig, "patterns" | "checks"> | null, refusal: Refusal | null): void {
-    this.#patterns = read?.patterns ?? this.#patterns;
+  onReloaded(read: Pick<ServerConfig, "patterns" | "takesRest" | "checks"> | null, refusal: Refusal | null): void {
+    if (read !== null) this.#patterns = claimTexts(read);
     if (read !== null && refusal === null) this.#thresholds = read.checks;
     this.#overlap = null;
     this.#reloads = { count: this.#reloads.count + 1, refusal };
@@ -208,7 +209,8 @@ export class Monitor {
 
   #reloadFindings(hasPatternFinding: boolean): Finding[] {
     const { refusal } = this.#reloads;
-    if (refusal === null || (hasPatternFinding && refusal.code === "PATTERN_OVERLAP")) return [];
+    if (refusal === null || (hasPatternFinding && ["PATTERN_OVERLAP", "BOLT_TOO_OLD"].includes(refusal.code)))
+      return [];
     const next = `${refusal.next ?? "look at the log of vigosrv"}; then run ${reloadCommand}`;
     return [{ ...failedBy("reload", refusal, "The last reload changed nothing"), result: "warning", next }];
   }

@@ -9,6 +9,7 @@ import { status } from "./shell.tsx";
 import { BoltOrders, DrainedBy } from "./subject-orders.tsx";
 import { Drain } from "./drain.tsx";
 import { BoltActions } from "./orders/bolt-orders.tsx";
+import { claimTexts } from "../../core/roster/rest.ts";
 
 export function Bolt({ id, isDrain }: { id: string; isDrain: boolean }): JSX.Element {
   const current = status.value.value;
@@ -55,7 +56,7 @@ export function Bolt({ id, isDrain }: { id: string; isDrain: boolean }): JSX.Ele
       <DetailList
         of={[
           ...(isFenced || bolt.marks.includes("draining") ? [drainer] : []),
-          ["Hostname patterns", bolt.patterns.length === 0 ? "none" : bolt.patterns.join(", ")],
+          ["Hostname patterns", claimTexts(bolt).join(", ") || "none"],
           ["Public key", <code title={bolt.id}>{bolt.id.slice(0, 10)}</code>],
           ["Connection", isSelf ? "–" : `${bolt.heardBy}, link ${bolt.linkUp === true ? "up" : "down"}`],
           ["Round trip", roundTripText(bolt.roundTripMs)],

@@ -1,6 +1,6 @@
 /** The page `/spanner`: the bolts that serve the fleet, and what is known of each. */
 import type { JSX } from "preact";
-import { countText } from "../../adapters/wording/amount-text.ts";
+import { countText, namesText } from "../../adapters/wording/amount-text.ts";
 import { boltState, type Counters } from "../../adapters/status/bolt-state.ts";
 import type { BoltJson, StatusJson } from "../../adapters/status/status-json.ts";
 import { boltPath, noticesOf } from "./attention.ts";
@@ -16,6 +16,7 @@ import { RebalanceActions } from "./orders/moves.tsx";
 import { Pair } from "./pair.tsx";
 import { listedByBolt, listedTotal } from "../../adapters/status/unserved-json.ts";
 import { noEnvoys } from "../../core/protocol/fleet.ts";
+import { claimTexts } from "../../core/roster/rest.ts";
 
 const cli = "vigocli spanner status -o wide";
 
@@ -173,18 +174,26 @@ function Columns({ scale }: { scale: number }): JSX.Element {
   );
 }
 
+/** The page of a bolt lists all its patterns. */
+const patternsShown = 4;
+
 function Row({ bolt, counters, scale }: { bolt: BoltJson; counters: Counters; scale: number }): JSX.Element {
   const { name, marks, ageMs } = bolt;
   const { words, shape } = boltState(bolt);
   const isSelf = marks.includes("this bolt");
   const { standbys = {}, bolts = [] } = status.value.value ?? {};
   const primaries = bolts.flatMap((one) => (standbys[one.id] === bolt.id ? [one.name] : []));
+  // The rest comes first, so that a long list does not hide it.
+  const claims = [...claimTexts({ ...bolt, patterns: [] }), ...bolt.patterns];
   const shown = <State shape={shape}>{words.join(", ")}</State>;
   return (
     <tr class={marks.includes("stale") ? "old" : ""}>
       <th scope="row">
         <a href={boltPath(bolt)}>{name}</a> {isSelf && <span class="tag">this bolt</span>}
         {primaries.length > 0 && <span class="tag">standby of {primaries.join(", ")}</span>}
+        {claims.length > 0 && (
+          <small class="patterns">{namesText(claims.slice(0, patternsShown), claims.length)}</small>
+        )}
         <small class="narrow">{shown}</small>
       </th>
       <td class="mid">{shown}</td>

@@ -1,8 +1,9 @@
 /**
- * Writes the two kinds of rows that say which bolt serves a hostname.
+ * Writes the rows that say which bolt serves a hostname.
  *
  * A CLAIM lists this bolt's patterns. It is written at a start or reload if those in server.yaml have changed.
- * Only new patterns are checked for overlap: those already in the roster stay, even if they are contested.
+ * Only new patterns are checked for overlap: those already in the roster stay, even if they are contested. A REST
+ * is written along with it, if the bolt takes the rest or gives it up.
  *
  * A PIN gives one hostname to a bolt, or back to the patterns; the last one counts (VI-22). The limit on pins is
  * checked by the author of a new one, not by the bolts that receive it.
@@ -15,8 +16,10 @@ import { parseHostname, type Hostname } from "../../pattern/hostname.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import type { LiveSettings } from "../../protocol/membership.ts";
 import { findBolt, ownName } from "../../roster/names.ts";
-import { pinLimit, type Claim, type Pin, type SignedRow } from "../../roster/row.ts";
+import { claimTexts, restRefusal, restVersion, type OwnNames } from "../../roster/rest.ts";
+import { pinLimit, type Claim, type Pin, type Rest, type SignedRow } from "../../roster/row.ts";
 import type { CallId, World } from "../context.ts";
+import { isOldBolt } from "../old-bolts.ts";
 import { whyNoWrites } from "../storage.ts";
 import { overlapRefusal, patternsRefusal } from "./claim-check.ts";
 import * as refusals from "./refusals.ts";
@@ -28,12 +31,14 @@ type ClaimOrder = Extract<LogOrder, { type: "claim" }>;
 /** Queues a CLAIM if the patterns of server.yaml differ from the roster's. On an overlap the old claim stays. */
 export function claimConfigured(room: MembershipRoom, ctx: MembershipContext): void {
   const { world } = ctx;
-  if (!claimsPatterns(world) || !isNewClaim(world.config.patterns, world)) return;
+  const { patterns, takesRest } = world.config;
+  const wanted = { patterns, takesRest };
+  if (!claimsPatterns(world) || isSameClaim(wanted, ownNames(world))) return;
   if (hasInheritedPatterns(world)) {
-    const detail = `${ownPatterns(world).join(" ")}, although server.yaml says ${world.config.patterns.join(" ")}`;
+    const detail = `${claimTexts(ownNames(world)).join(" ")}, although server.yaml says ${claimTexts(wanted).join(" ")}`;
     return ctx.note({ what: "patterns-inherited", detail });
   }
-  queueRow(room.state, { type: "claim", call: null, patterns: world.config.patterns, settings: null });
+  queueRow(room.state, { type: "claim", call: null, wanted, settings: null });
 }
 
 /** Patterns in server.yaml mean nothing to a standalone server, also in a pair. */
@@ -45,7 +50,7 @@ function claimsPatterns(world: World): boolean {
 export function claimInUse(world: World): { readonly name: string; readonly patterns: readonly string[] } {
   const { name, patterns } = world.config;
   const isAmongOthers = isMember(world) && world.roster.view().admitted.length > 1;
-  return isAmongOthers ? { name: ownName(world), patterns: ownPatterns(world) } : { name, patterns };
+  return isAmongOthers ? { name: ownName(world), patterns: ownNames(world).patterns } : { name, patterns };
 }
 
 /** Handles a reload of server.yaml. Changed patterns are first written as a CLAIM; then all settings apply together. */
@@ -57,18 +62,17 @@ export function onReconfigure(
 ): void {
   const { settings, dryRun } = request;
   // As at any start, the other settings hold even if the patterns are refused.
-  if (request.isConfirmed === true)
-    ctx.emit({ type: "settings", settings: { ...settings, patterns: ctx.world.config.patterns } });
+  const { patterns, takesRest } = ctx.world.config;
+  if (request.isConfirmed === true) ctx.emit({ type: "settings", settings: { ...settings, patterns, takesRest } });
   const isClaim = claimsPatterns(ctx.world) && (isClaimPending(room.state) || needsClaim(settings, ctx.world));
-  const refusal =
-    patternsRefusal(settings.patterns) ?? (isClaim ? newClaimRefusal(settings.patterns, room, ctx.world) : null);
+  const refusal = patternsRefusal(settings.patterns) ?? (isClaim ? newClaimRefusal(settings, room, ctx.world) : null);
   if (refusal !== null) return ctx.refuse(call, refusal);
   if (dryRun) return ctx.respond(call, { type: "reconfigured", claimed: isClaim, dryRun: true });
   if (!isClaim) {
     ctx.emit({ type: "settings", settings });
     return ctx.respond(call, { type: "reconfigured", claimed: false, dryRun: false });
   }
-  const isQueued = queueRow(room.state, { type: "claim", call, patterns: settings.patterns, settings });
+  const isQueued = queueRow(room.state, { type: "claim", call, wanted: settings, settings });
   if (!isQueued) ctx.refuse(call, refusals.busy);
 }
 
@@ -78,11 +82,11 @@ function isClaimPending({ logWriter }: MembershipState): boolean {
 }
 
 function needsClaim(settings: LiveSettings, world: World): boolean {
-  return isNewClaim(settings.patterns, world) && !keepsInherited(settings, world);
+  return !isSameClaim(settings, ownNames(world)) && !keepsInherited(settings, world);
 }
 
-function isNewClaim(patterns: readonly string[], world: World): boolean {
-  return !sameTexts(patterns, ownPatterns(world));
+function isSameClaim(a: OwnNames, b: OwnNames): boolean {
+  return sameTexts(claimTexts(a), claimTexts(b));
 }
 
 /**
@@ -97,35 +101,59 @@ export function hasInheritedPatterns({ self, roster }: Pick<World, "self" | "ros
 }
 
 /** Whether the reload keeps inherited patterns, because it does not change the patterns in server.yaml. */
-function keepsInherited({ patterns }: LiveSettings, world: World): boolean {
-  return sameTexts(patterns, world.config.patterns) && hasInheritedPatterns(world);
+function keepsInherited(settings: LiveSettings, world: World): boolean {
+  return isSameClaim(settings, world.config) && hasInheritedPatterns(world);
 }
 
-function ownPatterns(world: World): readonly string[] {
+function ownNames(world: World): OwnNames & { readonly takesRest: boolean } {
   const self = required(world.self, "a member has no key");
   const member = required(world.roster.view().byId.get(self), "a member is missing from its own view");
-  return member.patterns.map(({ pattern }) => pattern);
+  return { patterns: member.patterns.map(({ pattern }) => pattern), takesRest: member.rest !== null };
 }
 
-function newClaimRefusal(patterns: readonly string[], room: MembershipRoom, world: World): Refusal | null {
-  const old = new Set(ownPatterns(world));
-  const fresh = patterns.filter((pattern) => !old.has(pattern));
-  return patternsRefusal(patterns) ?? overlapRefusal(world, room.neighbors, fresh, world.self) ?? whyNoWrites(world);
+function newClaimRefusal({ patterns, takesRest }: OwnNames, room: MembershipRoom, world: World): Refusal | null {
+  const own = ownNames(world);
+  const fresh = patterns.filter((pattern) => !own.patterns.includes(pattern));
+  return (
+    patternsRefusal(patterns) ??
+    overlapRefusal(world, room.neighbors, fresh, world.self) ??
+    (takesRest === true && !own.takesRest ? whyNoRest(world) : null) ??
+    whyNoWrites(world)
+  );
+}
+
+function whyNoRest(world: World): Refusal | null {
+  const { members, fenced } = world.roster.view();
+  const older = members.filter(({ id }) => !fenced.has(id) && isOldBolt(id, world, restVersion));
+  return restRefusal(
+    world.roster.routing().restTakers()[0]?.name,
+    older.map(({ name }) => name),
+  );
+}
+
+/**
+ * The rows of a change, given its CLAIM. Other bolts may get them one by one, so the rest is taken before patterns are
+ * given up, and given up after they are claimed. A change between `*` and the rest then leaves no name without an owner.
+ */
+export function claimRows({ wanted }: ClaimOrder, claim: Claim, world: World): readonly (Claim | Rest)[] {
+  const rest: Rest = { kind: "rest", takes: wanted.takesRest === true };
+  if (rest.takes === ownNames(world).takesRest) return [claim];
+  return rest.takes ? [rest, claim] : [claim, rest];
 }
 
 /** The CLAIM to write, checked again. */
 export function draftClaim(order: ClaimOrder, room: MembershipRoom, world: World): Outcome<Claim> {
   if (!isMember(world)) return refused(refusals.notAMember(world.phase));
-  const refusal = newClaimRefusal(order.patterns, room, world);
+  const refusal = newClaimRefusal(order.wanted, room, world);
   // The claim at a start has no operator who could retry it. So it is not refused just because this bolt is waiting for
   // its standby; the write waits too.
   const isWritten = refusal === null || (order.call === null && refusal.code === "STANDBY_AWAITED");
-  return isWritten ? done({ kind: "claim", patterns: order.patterns }) : refused(refusal);
+  return isWritten ? done({ kind: "claim", patterns: order.wanted.patterns }) : refused(refusal);
 }
 
 /** The CLAIM is on disk: its settings apply. */
 export function onClaimed(order: ClaimOrder, ctx: MembershipContext): void {
-  ctx.note({ what: "claimed", detail: order.patterns.join(" ") });
+  ctx.note({ what: "claimed", detail: claimTexts(order.wanted).join(" ") });
   if (order.settings !== null) ctx.emit({ type: "settings", settings: order.settings });
   if (order.call !== null) ctx.respond(order.call, { type: "reconfigured", claimed: true, dryRun: false });
 }

@@ -15,7 +15,7 @@ import type { Secret } from "../../kernel/verified.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import type { StoreFailure } from "../../protocol/durable.ts";
 import type { Profile } from "../../roster/profile.ts";
-import type { Genesis, SignedRow } from "../../roster/row.ts";
+import type { Genesis, Rest, SignedRow } from "../../roster/row.ts";
 import type { CallId, World } from "../context.ts";
 import { followableMax } from "../incarnation.ts";
 import { failedWrite, whyNoWrites } from "../storage.ts";
@@ -74,6 +74,11 @@ export function draftGenesis(order: GenesisOrder, world: World): Genesis {
   return { kind: "genesis", spannerId, recoveryKey: order.recoveryKey, name, patterns, addresses };
 }
 
+/** The row that follows GENESIS at once if the founder takes the rest. */
+export function foundersRest({ config }: World): readonly Rest[] {
+  return config.mode === "spanner" && config.takesRest === true ? [{ kind: "rest", takes: true }] : [];
+}
+
 /** Founds the spanner of a standalone server, which no other server can join: it takes every hostname. */
 export function foundStandalone(room: MembershipRoom, world: World): void {
   const { config, self, roster, storeFailed } = world;
@@ -91,10 +96,11 @@ export function draftStandalone({ config, self }: World): Genesis {
 /** Answers the operator with the recovery secret. This is the only time that it is handed out. */
 export function onFounded(order: GenesisOrder, row: SignedRow, room: MembershipRoom, ctx: MembershipContext): void {
   room.state.change = { phase: "idle" };
-  ctx.note({ what: "founded", detail: row.message.id });
+  const genesis = row.message.genesis ?? row.message.id;
+  ctx.note({ what: "founded", detail: genesis });
   ctx.respond(order.call, {
     type: "founded",
-    genesis: row.message.id,
+    genesis,
     recoveryKey: order.recoveryKey,
     recoverySeed: order.recoverySeed,
     dryRun: false,

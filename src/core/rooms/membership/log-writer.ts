@@ -8,13 +8,13 @@ import type { Secret } from "../../kernel/verified.ts";
 import type { Signed, StoreFailure, Write } from "../../protocol/durable.ts";
 import { genesisHeader } from "../../roster/roster.ts";
 import { encodeRow, rowIdOfPayload } from "../../roster/row-codec.ts";
-import type { Genesis, PublishPolicy, RowDraft, SignedRow } from "../../roster/row.ts";
+import type { Genesis, PublishPolicy, RowDraft, RowHeader, SignedRow } from "../../roster/row.ts";
 import { draftVouch } from "../../roster/vouch.ts";
 import type { CallId, RoomEvent, World } from "../context.ts";
 import { failedWrite, whyNoWrites } from "../storage.ts";
 import { countStatement, checkPace } from "./answers.ts";
-import { draftClaim, draftPin, onClaimFailed, onClaimed, onPinned } from "./claim.ts";
-import { draftGenesis, draftStandalone, onFounded, onFoundingFailed } from "./found.ts";
+import { claimRows, draftClaim, draftPin, onClaimFailed, onClaimed, onPinned } from "./claim.ts";
+import { draftGenesis, draftStandalone, foundersRest, onFounded, onFoundingFailed } from "./found.ts";
 import { draftMint, draftRevoke, onMinted, onRevoked } from "./invite.ts";
 import { draftLeave, onLeaveSettled } from "./leave.ts";
 import { draftAdmit, onAdmitFailed, onAdmitSettled } from "./redeem.ts";
@@ -48,7 +48,7 @@ export function writeNext(room: MembershipRoom, ctx: MembershipContext): void {
       // A server that founds a spanner may still have its standalone roster, which is discarded here.
       const startsOver = order.type === "genesis" && ctx.world.roster.size() > 0;
       const writes = [...(startsOver ? [{ type: "reset" } as const] : []), ...writesOf(order)];
-      const drafts = rowsOf(order, drafted.value).map((draft) => ({ type: "row", draft, as }) as const);
+      const drafts = rowsOf(order, drafted.value, ctx.world).map((draft) => ({ type: "row", draft, as }) as const);
       return ctx.store(writes, drafts, { type: "row", forCall: callOf(order) });
     }
     finishRow(room.state);
@@ -57,18 +57,27 @@ export function writeNext(room: MembershipRoom, ctx: MembershipContext): void {
 }
 
 /**
- * The rows of an order, each after the one before; the last is its own. They are stored together, because an
- * announcement that a failed publish left behind would apply to the next publish of the same bytes.
+ * The rows of an order, each after the one before. They are stored together: an announcement that a failed publish left
+ * behind would apply to the next publish of the same bytes, and half a change of patterns would orphan hostnames.
  */
-function rowsOf(order: LogOrder, own: RowDraft): RowDraft[] {
+function rowsOf(order: LogOrder, own: RowDraft, world: World): RowDraft[] {
   const rows: RowDraft[] = [];
-  let { header } = own;
-  for (const body of order.type === "policy" ? order.announced : []) {
-    rows.push({ header, body });
-    const id = rowIdOfPayload(encodeRow(header, body));
-    header = { ...header, seq: header.seq + 1, prev: id, seen: id, rank: header.rank + 1 };
+  for (const body of bodiesOf(order, own.body, world)) {
+    const last = rows.at(-1);
+    rows.push({ header: last === undefined ? own.header : headerAfter(last), body });
   }
-  return [...rows, { header, body: own.body }];
+  return rows;
+}
+
+function bodiesOf(order: LogOrder, own: RowDraft["body"], world: World): readonly RowDraft["body"][] {
+  if (order.type === "policy") return [...order.announced, own];
+  if (order.type === "claim" && own.kind === "claim") return claimRows(order, own, world);
+  return order.type === "genesis" ? [own, ...foundersRest(world)] : [own];
+}
+
+function headerAfter({ header, body }: RowDraft): RowHeader {
+  const id = rowIdOfPayload(encodeRow(header, body));
+  return { ...header, genesis: header.genesis ?? id, seq: header.seq + 1, prev: id, seen: id, rank: header.rank + 1 };
 }
 
 function callOf(order: LogOrder): CallId | null {

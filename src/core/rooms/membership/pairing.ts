@@ -25,7 +25,7 @@ export function followPeers({ state }: MembershipRoom, world: World): void {
   if (isNewNaming(world) && !isPending("standby")) queueRow(state, { type: "standby" });
   const patterns = world.config.mode === "standalone" ? newPatterns(world) : null;
   if (patterns !== null && !isPending("claim"))
-    queueRow(state, { type: "claim", call: null, patterns, settings: null });
+    queueRow(state, { type: "claim", call: null, wanted: { patterns }, settings: null });
 }
 
 /** The STANDBY row to write. A standby that `policy.accept` excludes gets neither a copy nor envoys (KE-8). */

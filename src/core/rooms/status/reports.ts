@@ -5,12 +5,14 @@
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import { compareText, sorted } from "../../kernel/collections.ts";
 import { done, refused, type Outcome } from "../../kernel/refusal.ts";
+import type { Pattern } from "../../pattern/glob.ts";
 import { parseHostname, type Hostname } from "../../pattern/hostname.ts";
 import type { Entry } from "../../pattern/table.ts";
 import type { AdminAnswer } from "../../protocol/admin.ts";
 import type { PinReport, RouteReport } from "../../protocol/moves.ts";
 import type { UndoneReport } from "../../protocol/status.ts";
 import { nameIn, nameOf } from "../../roster/names.ts";
+import { restPattern } from "../../roster/rest.ts";
 import type { PatternOwner, Route, PinStatus, Routing } from "../../roster/routing.ts";
 import { rowText } from "../../roster/row-text.ts";
 import type { World } from "../context.ts";
@@ -60,7 +62,7 @@ function explain(routing: Routing, hostname: Hostname): RouteReport {
     because: reason(owned, pin, others.length),
     others: others.map((claim) => ({ ...shown(claim), why: whyNot(claim, owned) })),
     nearest: nearest.map(shown),
-    wouldChange: standbyChange(routing, hostname) ?? possibleChanges(owned, others, hostname),
+    wouldChange: standbyChange(routing, hostname) ?? possibleChanges(routing, owned, others, hostname),
   };
 }
 
@@ -71,7 +73,8 @@ function shown({ owner, pattern }: Entry<PatternOwner>): RouteReport["nearest"][
 function reason(owned: Route | undefined, pin: PinStatus | undefined, others: number): string {
   if (owned?.inPlaceOf !== undefined) {
     const { name, state } = owned.inPlaceOf;
-    return `It belongs to ${name}, which is ${state}; ${owned.owner.name} is its standby.`;
+    const rest = owned.pattern === restPattern ? "takes the rest and " : "";
+    return `It belongs to ${name}, which ${rest}is ${state}; ${owned.owner.name} is its standby.`;
   }
   if (owned !== undefined && owned.pattern === null) return `It is pinned to ${owned.owner.name}.`;
   const passed = pin === undefined ? "" : ` It is pinned to ${pin.name}, which is ${stateText(pin.state)}.`;
@@ -81,6 +84,10 @@ function reason(owned: Route | undefined, pin: PinStatus | undefined, others: nu
 function byPattern(owned: Route | undefined, others: number): string {
   if (owned === undefined) {
     return others === 0 ? "No pattern of an active bolt matches it." : "Only bolts that take no new envoys match it.";
+  }
+  if (owned.pattern === restPattern) {
+    const oldest = others === 0 ? "" : " by the oldest claim of an active bolt";
+    return `No pattern matches it, and ${owned.owner.name} takes the rest${oldest}.`;
   }
   const only = `Pattern "${owned.pattern?.text ?? ""}" of ${owned.owner.name} matches it`;
   return others === 0 ? `${only}, and no other bolt's does.` : `${only} and is the oldest claim of an active bolt.`;
@@ -106,18 +113,20 @@ function standbyChange(routing: Routing, hostname: Hostname): readonly string[] 
 }
 
 function possibleChanges(
+  routing: Routing,
   owned: Route | undefined,
   others: readonly Entry<PatternOwner>[],
   hostname: Hostname,
 ): readonly string[] {
   if (owned === undefined) {
+    const rest = others.length === 0 ? " Or let one bolt take the rest, with spanner.take_rest." : "";
     return [
       `To give "${hostname}" an owner, add a matching pattern to spanner.patterns in one bolt's server.yaml. ` +
-        "The pattern must not overlap another bolt's.",
+        `The pattern must not overlap another bolt's.${rest}`,
     ];
   }
   const next = others.find((claim) => claim.owner.state === "active");
-  const nextOwner = next === undefined ? "no bolt" : `${next.owner.name} (pattern "${next.pattern.text}")`;
+  const nextOwner = next === undefined ? "no bolt" : `${next.owner.name} (${claimText(next.pattern)})`;
   const { name } = owned.owner;
   if (owned.pattern === null) {
     return [
@@ -125,10 +134,24 @@ function possibleChanges(
         "the oldest matching claim would decide the owner.",
     ];
   }
+  const drain = `If you drained bolt ${name}`;
+  if (owned.pattern === restPattern) {
+    return [
+      "Any bolt that claims a matching pattern would own this hostname.",
+      `${drain}, ${nextOwner} would own this hostname.`,
+    ];
+  }
+  const removal = `removed "${owned.pattern.text}" from its spanner.patterns`;
+  const taker = routing.claims(hostname).length === 1 ? routing.restTakers()[0] : undefined;
+  if (taker === undefined) return [`${drain} or ${removal}, ${nextOwner} would own this hostname.`];
   return [
-    `If you drained bolt ${name} or removed "${owned.pattern.text}" from its spanner.patterns, ` +
-      `${nextOwner} would own this hostname.`,
+    `${drain}, no bolt would own this hostname.`,
+    `If you ${removal}, it would be part of the rest, which ${taker.name} takes.`,
   ];
+}
+
+function claimText(pattern: Pattern): string {
+  return pattern === restPattern ? "the rest" : `pattern "${pattern.text}"`;
 }
 
 /** Acknowledged statements that a later row undid, in the order of the view. */

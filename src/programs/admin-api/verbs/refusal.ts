@@ -92,6 +92,7 @@ const bodySchema = z.discriminatedUnion("kind", [
     isStandalone: z.boolean(),
   }),
   z.object({ kind: z.literal("vouch") }),
+  z.object({ kind: z.literal("rest"), takes: z.boolean() }),
   z.object({ kind: z.literal("inert"), code: z.number(), why: z.string() }),
 ]);
 

@@ -312,7 +312,8 @@ async function ownersOf(session: Session, pattern: string): Promise<readonly str
     const claimed = parsePattern(text);
     return claimed.ok && overlap(wanted.value, claimed.value) !== undefined;
   };
-  return status.bolts.filter(({ patterns }) => patterns.some(isShared)).map(({ name }) => name);
+  const owners = status.bolts.filter(({ patterns }) => patterns.some(isShared));
+  return (owners.length > 0 ? owners : status.bolts.filter(({ takesRest }) => takesRest)).map(({ name }) => name);
 }
 
 function countIn(text: string, command: string): number {
@@ -341,7 +342,9 @@ async function handOut(
   for (const warning of lineWarnings(lines)) session.note(warning);
   if (owners?.length === 0) {
     session.note(`Warning: no bolt's patterns match ${pattern}, so enrolling fails unless the hostname is pinned.`);
-    session.note("If the name is correct, add it to spanner.patterns in a bolt's server.yaml and reload that bolt.");
+    session.note(
+      "If the name is correct, give a bolt a matching pattern, or let one take the rest (spanner.take_rest).",
+    );
   }
   if (voucher === null) return session.note(dryRunNote(would));
   const each = owners !== null && owners.length > 1 ? ` at each of the ${owners.length} bolts that it matches` : "";

@@ -4,6 +4,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import type { Command } from "commander";
 import { ageText, shortId, roundTripText, skewText, countText } from "../../../adapters/wording/amount-text.ts";
 import { wallText } from "../../../core/kernel/time.ts";
+import { claimTexts } from "../../../core/roster/rest.ts";
 import type { BoltJson } from "../../../adapters/status/status-json.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { loadRecoveryKey, removeByRecoveryKey, type Removed } from "./recovery-key.ts";
@@ -39,7 +40,7 @@ import type { CliHost } from "../host.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
 import type { InviteJson } from "../../admin-api/verbs/members.ts";
 import { confirmRemoval, noteWhatIsLeft } from "../journal/what-goes.ts";
-import { explainSkippedRestart } from "./prepare.ts";
+import { explainSkippedRestart, overlapAdvice } from "./prepare.ts";
 import { askPreview, requireFullIds, reviewCut } from "./cut-preview.ts";
 import { joinAgain } from "./join-again.ts";
 import { momentOf } from "../option-values.ts";
@@ -132,7 +133,7 @@ function factsOf(bolt: BoltRow): readonly HeadingLine[] {
     ["round trip", roundTripText(bolt.roundTripMs)],
     ["link breaks", linkBreaks === undefined ? "-" : `${linkBreaks.silent} silent, ${linkBreaks.closed} closed`],
     ["clock skew", skewText(bolt.skewMs)],
-    ["patterns", bolt.patterns.join(", ")],
+    ["patterns", claimTexts(bolt).join(", ")],
     ["envoys", counterText(bolt, "envoys")],
     ["converged", counterText(bolt, "converged")],
     ["degraded", counterText(bolt, "degraded")],
@@ -304,9 +305,7 @@ function explainJoinRefusal(session: Session, caught: unknown): Promise<never> {
   const refusal = refusalIn(caught);
   if (refusal.code !== "PATTERN_OVERLAP" || refusal.next?.includes("route explain") !== true)
     return explainSkippedRestart(session, caught);
-  const next =
-    "run `vigocli spanner prepare` with narrower --patterns (a * matches dots too), restart vigosrv, and join again";
-  throw new Refused({ ...refusal, next });
+  throw new Refused({ ...refusal, next: overlapAdvice(refusal, ", restart vigosrv, and join again") });
 }
 
 /** `HOST` and `HOST:PORT` as the URL of a member. */

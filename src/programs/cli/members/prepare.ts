@@ -8,7 +8,7 @@ import type { Command } from "commander";
 import { findServerConfig } from "../../../adapters/config/find-config.ts";
 import { claimsOf, loadLastSeen, overlapsOf } from "../../../adapters/config/last-seen.ts";
 import { readServerConfig, type ServerConfig } from "../../../adapters/config/server-config.ts";
-import { withBoltSettings, type BoltSettings } from "../../../adapters/config/spanner-section.ts";
+import { givenKeys, withBoltSettings, type BoltSettings } from "../../../adapters/config/spanner-section.ts";
 import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
 import { undecoded } from "../../../adapters/input/text.ts";
 import { installLicense, requireSameAuthority } from "../../../adapters/license/license-files.ts";
@@ -18,17 +18,21 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { reloadCommand } from "../../../adapters/status/finding.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
 import { countText, namesText } from "../../../adapters/wording/amount-text.ts";
+import { warningText, type Problem } from "../../../adapters/yaml/problem.ts";
+import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { sameTexts } from "../../../core/kernel/collections.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { matches, parsePattern } from "../../../core/pattern/glob.ts";
 import { isHostname } from "../../../core/pattern/hostname.ts";
 import { envoyPageMax } from "../../../core/protocol/envoys.ts";
 import type { License } from "../../../core/rooms/license/terms.ts";
+import { claimTexts, restPattern, type OwnNames } from "../../../core/roster/rest.ts";
 import { attachMutation, showOutcome, withExample, type DryRunFields, type MutationOptions } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { localFingerprint, readLicenses } from "../server/license-commands.ts";
 import { issueBoltLicense, withTermOptions, type TermOptions } from "../server/license-issue.ts";
 import { configSources, localConfig } from "../server/local-server.ts";
+import type { Membership } from "../server/stopped-database.ts";
 import { badUsage, refusalIn, type Session } from "../session.ts";
 import { askStatus } from "./status.ts";
 import { commaSeparated } from "../../../adapters/input/command-line.ts";
@@ -39,10 +43,11 @@ export interface Outputs {
     readonly spannerId: string;
     readonly name: string;
     readonly patterns: readonly string[];
+    readonly takesRest: boolean;
     readonly license: { readonly id: string; readonly nodes: number; readonly expires: string };
     /** Whether a license is issued, or server.yaml gets another text. */
     readonly changed: boolean;
-    /** Whether the server runs as a member that has these patterns on the roster. */
+    /** Whether the server runs as a member that has these patterns, and the rest as set, on the roster. */
     readonly patternsInForce: boolean;
   } & DryRunFields;
 }
@@ -59,7 +64,9 @@ export function addPrepare(spanner: Command, host: CliHost): void {
     .description("Make the server on this host ready to be a bolt: license it, and set spanner mode in server.yaml.")
     .requiredOption("--spanner-id <name>", "the spanner's name, the same on all its bolts")
     .option("--patterns <patterns>", "the hostnames that belong to this bolt, with commas between", commaSeparated)
-    .option("--name <name>", "this bolt's name; else the first label of its hostname")
+    .option("--take-rest", "also take every hostname that no bolt's pattern matches; this replaces the pattern *")
+    .option("--no-take-rest", "give the rest up")
+    .option("--name <name>", "this bolt's name, which a member keeps; else the first label of its hostname")
     .option("--hostname <host>", "how agents and other bolts reach it; else as server.yaml says")
     .option("--authority-key <file>", "issue its license with your key from vigolicense keygen; else one is installed");
   withExample(
@@ -71,12 +78,17 @@ export function addPrepare(spanner: Command, host: CliHost): void {
 
 async function prepare(session: Session, options: PrepareOptions): Promise<void> {
   const config = localConfig(session.options, session.host);
-  const { file, text, isChanged, bolt } = changedFile(session, config, options);
-  const { spannerId, name, patterns } = bolt;
+  const settings = withoutCatchAll(options, config);
+  const { file, text, isChanged, bolt, mistakes } = changedFile(session, config, settings);
+  const { spannerId, patterns, takesRest } = bolt;
   const running = await runningStatus(session, config);
-  const own = await ownSpanner(running, config);
+  const membership = await membershipOf(running, config);
+  const own = membership?.spannerId ?? null;
   requireNoOtherSpanner(own, spannerId);
-  if (own !== null && options.patterns !== undefined) requireNoOverlap(running, config, patterns);
+  const name = membership?.name ?? bolt.name;
+  requireSameName(name, settings.name);
+  const conflicts = own === null ? [] : conflictsOf(running, bolt);
+  requireNoConflict(conflicts, settings);
   const issued = await issuedLicense(session, { ...bolt, dataDir: config.dataDir, tls: config.tls }, options);
   const { id, nodes, expiresMs } = issued ?? installedLicense(session, config);
   if (!options.dryRun && issued !== null) installLicense(config.dataDir, issued, true);
@@ -86,7 +98,7 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
   }
   const expires = wallText(expiresMs);
   const changed = isChanged || issued !== null;
-  const patternsInForce = own !== null && hasPatterns(running, patterns);
+  const patternsInForce = own !== null && hasPatterns(running, bolt);
   showOutcome(session, {
     would: `prepare this server for the spanner "${spannerId}", under the bolt name "${name}"`,
     done: `This server is prepared for the spanner "${spannerId}", under the bolt name "${name}".`,
@@ -94,18 +106,21 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
       ["settings", file],
       ["spanner", spannerId],
       ["name", name],
-      ["patterns", patterns.length === 0 ? "none, so no hostname belongs to this bolt" : patterns.join(", ")],
+      ["patterns", claimTexts(bolt).join(", ") || "none, so no hostname belongs to this bolt"],
       ["license", `${id}: ${countText(nodes, "node")} until ${expires}`],
     ],
-    json: { file, spannerId, name, patterns, license: { id, nodes, expires }, changed, patternsInForce },
+    json: { file, spannerId, name, patterns, takesRest, license: { id, nodes, expires }, changed, patternsInForce },
     name,
   });
-  if (own === null) await noteUnmatched(session, running, patterns);
+  for (const mistake of mistakes) session.note(`Warning: ${warningText(mistake)}`);
+  for (const { message, next } of conflicts) session.note(`Warning: ${message} Next: ${next ?? ""}.`);
+  if (name !== bolt.name)
+    session.note(`Warning: a member keeps its name, so this bolt stays "${name}", not "${bolt.name}".`);
+  if (own === null && !takesRest) await noteUnmatched(session, running, patterns);
   if (options.dryRun) return;
   notePreferred(session, config, id);
   if (running?.mode === "spanner" && running.phase === "member") {
-    const isRenamed = name !== running.name || options.hostname !== undefined;
-    return session.note(`Next: ${isRenamed ? "systemctl restart vigosrv" : reloadCommand}`);
+    return session.note(`Next: ${options.hostname === undefined ? reloadCommand : "systemctl restart vigosrv"}`);
   }
   if (running === null && own !== null) return session.note("Next: systemctl start vigosrv");
   if (config.mode === "standalone")
@@ -119,9 +134,15 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
   session.note("  vigocli spanner bolt join --code-file invite.txt    on every other server");
 }
 
-function hasPatterns(running: StatusJson | null, patterns: readonly string[]): boolean {
-  const claimed = running?.bolts.find(({ id }) => id === running.self)?.patterns;
-  return claimed !== undefined && sameTexts(claimed.toSorted(), patterns.toSorted());
+/** The pattern `*` would leave no rest. */
+function withoutCatchAll(options: PrepareOptions, { patterns }: ServerConfig): PrepareOptions {
+  if (options.takeRest !== true || options.patterns !== undefined || !patterns.includes("*")) return options;
+  return { ...options, patterns: patterns.filter((pattern) => pattern !== "*") };
+}
+
+function hasPatterns(running: StatusJson | null, wanted: OwnNames): boolean {
+  const own = running?.bolts.find(({ id }) => id === running.self);
+  return own !== undefined && sameTexts(claimTexts(own).toSorted(), claimTexts(wanted).toSorted());
 }
 
 /** Of several licenses a server uses the best, which need not be the newest. */
@@ -154,12 +175,19 @@ async function noteUnmatched(session: Session, running: StatusJson | null, patte
   }
 }
 
-/** The path of server.yaml with links resolved, its new text, and the config that this text gives. */
-function changedFile(
-  { options, host }: Session,
-  config: ServerConfig,
-  settings: BoltSettings,
-): { readonly file: string; readonly text: string; readonly isChanged: boolean; readonly bolt: ServerConfig } {
+interface ChangedFile {
+  /** The path of server.yaml with links resolved. */
+  readonly file: string;
+  readonly text: string;
+  readonly isChanged: boolean;
+  /** The config that the text gives. */
+  readonly bolt: ServerConfig;
+  /** What `config validate` says of the settings that this command leaves as they are. */
+  readonly mistakes: readonly Problem[];
+}
+
+/** Refuses settings that `config validate` would refuse. */
+function changedFile({ options, host }: Session, config: ServerConfig, settings: BoltSettings): ChangedFile {
   if (config.file === null) {
     const message = "There is no server.yaml to write the settings into.";
     throw new Refused({
@@ -177,10 +205,15 @@ function changedFile(
     throw new Refused({ code: "CONFIG_INVALID", message, value: file, next: "save it as UTF-8, without aliases" });
   }
   const read = readServerConfig(text, config.file, { hostname: host.hostname, folder: config.dataDir });
-  if (read.ok) return { file, text, isChanged: text !== before, bolt: read.config };
-  // The file was valid before, so the cause is an option, and a line of the unwritten text would tell nothing.
-  const { path = "", message = "", value = "" } = read.problems[0] ?? {};
-  throw badUsage(`The setting ${path} would be invalid. ${message}`, value, help);
+  const keys = givenKeys(settings);
+  const wrong = read.ok ? read.lintWarnings.find(({ path }) => keys.some((key) => path.startsWith(key))) : undefined;
+  if (read.ok && wrong === undefined) {
+    const mistakes = [...read.lintWarnings, ...read.warnings];
+    return { file, text, isChanged: text !== before, bolt: read.config, mistakes };
+  }
+  // The cause is an option, so a line of the unwritten text would tell nothing.
+  const { path = "", message = "", value = "" } = (read.ok ? wrong : read.problems[0]) ?? {};
+  throw badUsage(`The setting ${path} would be invalid. ${message}`, value.replace(/^"(.*)"$/u, "$1"), help);
 }
 
 /** Null when the server is stopped or does not answer. */
@@ -189,12 +222,27 @@ async function runningStatus(session: Session, { dataDir }: ServerConfig): Promi
   return status === null || "code" in status ? null : status;
 }
 
-/** The id of the spanner that this server belongs to; null if it is in none. */
-async function ownSpanner(status: StatusJson | null, config: ServerConfig): Promise<string | null> {
-  if (status !== null) return status.mode === "standalone" || status.phase === "unadmitted" ? null : status.spannerId;
-  // Imported on demand: it brings SQLite along.
-  const { storedSpannerId } = await import("../server/stopped-database.ts");
-  return storedSpannerId(config);
+/** Null if this server is in no spanner or pair. */
+async function membershipOf(status: StatusJson | null, config: ServerConfig): Promise<Membership | null> {
+  if (status === null) {
+    // Imported on demand: it brings SQLite along.
+    const { storedMembership } = await import("../server/stopped-database.ts");
+    return storedMembership(config);
+  }
+  const { mode, phase, genesis, spannerId, self, bolts } = status;
+  if (phase === "unadmitted" || (mode === "standalone" && genesis === null)) return null;
+  const name = phase === "member" ? bolts.find(({ id }) => id === self)?.name : undefined;
+  return { spannerId: mode === "standalone" ? null : spannerId, name: name ?? null };
+}
+
+function requireSameName(own: string, given: string | undefined): void {
+  if (given === undefined || given === own) return;
+  throw new Refused({
+    code: "BAD_USAGE",
+    message: `A member keeps its name, and this server was admitted as ${own}.`,
+    value: given,
+    next: "leave out --name. To get another name, the bolt has to leave and join again with a new key",
+  });
 }
 
 /** A member would not start under the id of another spanner. */
@@ -209,13 +257,26 @@ function requireNoOtherSpanner(own: string | null, spannerId: string): void {
   });
 }
 
-/** A member would start with patterns that overlap another bolt's, but go on using its earlier ones. */
-function requireNoOverlap(status: StatusJson | null, { dataDir }: ServerConfig, patterns: readonly string[]): void {
-  const claims = status === null ? loadLastSeen(dataDir).claims : claimsOf(status);
-  const [overlap] = claims === null ? [] : overlapsOf(patterns, claims);
-  if (overlap === undefined) return;
-  const next = "give narrower --patterns (a * matches dots too), or first change those of the other bolt";
-  throw new Refused({ ...overlap, next });
+/** A member would start with patterns that it cannot claim, but go on using its earlier ones. */
+function conflictsOf(status: StatusJson | null, bolt: ServerConfig): readonly (Refusal & { value: string })[] {
+  const claims = status === null ? loadLastSeen(bolt.dataDir).claims : claimsOf(status);
+  return claims === null ? [] : overlapsOf(claimTexts(bolt), claims);
+}
+
+/** Refuses the conflicts that the options cause. */
+function requireNoConflict(conflicts: readonly Refusal[], { patterns, takeRest }: BoltSettings): void {
+  for (const conflict of conflicts) {
+    const isRest = conflict.value === restPattern.text;
+    if (isRest && takeRest === true) throw new Refused(conflict);
+    if (!isRest && patterns !== undefined) throw new Refused({ ...conflict, next: overlapAdvice(conflict, "") });
+  }
+}
+
+/** What to do about an overlap. `then` says how to go on after patterns of this server have changed. */
+export function overlapAdvice({ message }: Refusal, then: string): string {
+  if (!message.includes('and pattern "*" of '))
+    return `run \`vigocli spanner prepare\` with narrower --patterns (a * matches dots too)${then}, or first change those of the other bolt`;
+  return "on the other bolt, replace * by the rest: run `vigocli spanner prepare --take-rest` there and reload it. Then try again";
 }
 
 /** Rethrows a refusal of `init` or `join`, with the true cause if the server was prepared and not restarted since. */

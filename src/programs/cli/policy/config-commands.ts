@@ -132,7 +132,13 @@ async function validateServerConfig(
   const problems = [...answer.lintWarnings, ...(await patternProblems(session, answer.config, sources))];
   const stacks = join(session.options.dataDir ?? answer.config.dataDir, "stacks");
   const license = licenseFindings(session, answer.config, sources);
-  return { shown, says, problems: [...problems, ...license.problems], warnings: license.warnings, stacks };
+  return {
+    shown,
+    says,
+    problems: [...problems, ...license.problems],
+    warnings: [...answer.warnings, ...license.warnings],
+    stacks,
+  };
 }
 
 /** Whether vigosrv and vigocli would use the file that they find here. */

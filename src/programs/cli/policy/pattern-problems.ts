@@ -11,6 +11,7 @@ import { readYaml } from "../../../adapters/yaml/read-yaml.ts";
 import { localConfig } from "../server/local-server.ts";
 import { refusalIn, type Session } from "../session.ts";
 import { askStatus } from "../members/status.ts";
+import { claimTexts } from "../../../core/roster/rest.ts";
 
 export async function patternProblems(
   session: Session,
@@ -23,8 +24,9 @@ export async function patternProblems(
   if (claims === null) return [];
   const { path: file, shown } = findServerConfig(sources);
   const read = readYaml(sources.readText(file) ?? "", { file: shown, schema: z.unknown() });
-  return overlapsOf(config.patterns, claims).map(({ code, message, value, next = "" }) => {
-    const path = ["spanner", "patterns", config.patterns.indexOf(value)];
+  return overlapsOf(claimTexts(config), claims).map(({ code, message, value, next = "" }) => {
+    const at = config.patterns.indexOf(value);
+    const path = at === -1 ? ["spanner", "take_rest"] : ["spanner", "patterns", at];
     const place = read.ok ? read.positionOf(path) : { line: 1, column: 1 };
     return createProblem(code, shown, place, path, { message: `${message} Next: ${next}.` });
   });

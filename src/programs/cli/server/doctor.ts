@@ -27,6 +27,7 @@ import { refusalIn, type Session } from "../session.ts";
 import { askStatus } from "../members/status.ts";
 import type { CliHost } from "../host.ts";
 import { inspectStacks } from "../../../adapters/compiler/writers.ts";
+import { claimTexts } from "../../../core/roster/rest.ts";
 
 export interface Outputs {
   readonly doctor: {
@@ -138,9 +139,9 @@ async function checkOldServer(session: Session, status: StatusJson, config: Serv
 }
 
 /** For a stopped server: whether its patterns overlap with the claims of other bolts, as it last saw them. */
-function patternFindings({ dataDir, patterns }: ServerConfig): Finding[] {
-  const { claims } = loadLastSeen(dataDir);
-  return claims === null ? [] : overlapsOf(patterns, claims).map((refusal) => failedBy("patterns", refusal));
+function patternFindings(config: ServerConfig): Finding[] {
+  const { claims } = loadLastSeen(config.dataDir);
+  return claims === null ? [] : overlapsOf(claimTexts(config), claims).map((refusal) => failedBy("patterns", refusal));
 }
 
 /**
@@ -161,7 +162,7 @@ function tokenFileFindings(dataDir: string): Finding[] {
 function lintConfig({ options, host }: Session): Finding[] {
   const read = loadServerConfig(configSources(options, host));
   const next = "correct server.yaml, then run vigocli config validate";
-  return (read.ok ? read.lintWarnings : []).map((lintWarning) => ({
+  return (read.ok ? [...read.lintWarnings, ...read.warnings] : []).map((lintWarning) => ({
     check: "config",
     result: "warning",
     says: warningText(lintWarning),

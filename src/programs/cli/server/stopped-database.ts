@@ -6,7 +6,8 @@ import { join } from "node:path";
 import { hasTrait } from "../../../core/kernel/errors/catalog.ts";
 import type { SavedState } from "../../../core/protocol/durable.ts";
 import { pairId } from "../../../core/roster/pairs.ts";
-import { isStandaloneGenesis } from "../../../core/roster/view.ts";
+import { Roster } from "../../../core/roster/roster.ts";
+import { isStandalone } from "../../../core/roster/view.ts";
 import { hasStandby, loadCopyOf, withWaysBack } from "../../../adapters/backup/database-health.ts";
 import { loadMemberMarker } from "../../../adapters/config/member-marker.ts";
 import type { ServerConfig } from "../../../adapters/config/server-config.ts";
@@ -57,15 +58,25 @@ async function databaseFinding(config: ServerConfig): Promise<Finding | null> {
   }
 }
 
-/** The id of the spanner that a stopped server belongs to; null if it is in none, or its database cannot be read. */
-export async function storedSpannerId({ dataDir }: ServerConfig): Promise<string | null> {
+/** What a server cannot change while it is in a spanner or a pair. */
+export interface Membership {
+  /** Null in a pair, which takes the id that its servers are given. */
+  readonly spannerId: string | null;
+  /** Null once it is no member. */
+  readonly name: string | null;
+}
+
+/** Null if the stopped server is in no spanner or pair, or its database cannot be read. */
+export async function storedMembership({ dataDir }: ServerConfig): Promise<Membership | null> {
   try {
-    if (runningServer(dataDir) !== null || loadMemberMarker(dataDir) === null) return null;
-    const rows = await storedRows(join(dataDir, "db"));
-    const founding = rows.find(({ message }) => message.body.kind === "genesis")?.message;
-    if (founding?.body.kind !== "genesis") return null;
-    const { spannerId, recoveryKey } = founding.body;
-    return spannerId === pairId || isStandaloneGenesis(founding.origin, recoveryKey) ? null : spannerId;
+    const marker = runningServer(dataDir) === null ? loadMemberMarker(dataDir) : null;
+    if (marker === null) return null;
+    const roster = Roster.create();
+    roster.merge(await storedRows(join(dataDir, "db")));
+    const view = roster.view();
+    if (view.genesis === null || isStandalone(view)) return null;
+    const name = view.members.find(({ id }) => id === marker.key)?.name ?? null;
+    return { spannerId: view.spannerId === pairId ? null : view.spannerId, name };
   } catch (caught) {
     if (caught instanceof Refused) return null;
     throw caught;

@@ -69,6 +69,7 @@ test("VI-2 the first ADMIT taken says all of a key; another only spends its toke
     sponsor: keyOf("a"),
     age,
     patterns: ["one-*", "two-*"].map((pattern) => ({ pattern, age })),
+    rest: null,
     addresses,
     standing: { status: "member" },
   });

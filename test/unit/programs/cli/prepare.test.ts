@@ -57,6 +57,9 @@ test.each([
   [`${prepare} --authority-key absent.key`, 2, "fetch the key that issued your other licenses"],
   [`${withKey} --expires 2020-01-01`, 2, "expired already"],
   [`${withKey} --patterns a..b`, 2, "spanner.patterns[0]"],
+  [`${withKey} --patterns web[01-49].example.com`, 2, 'each by itself. Value: "web[01-49].example.com"'],
+  [`${withKey} --patterns * --take-rest`, 2, "leaves no rest"],
+  [`${withKey} --name east --hostname 0.0.0.0`, 2, "an address to listen on"],
   [`${withKey} --name East_1`, 2, "spanner.name"],
   [`${withKey} --hostname 10.0.0.1`, 2, "no name can be made from an IP address"],
 ])("%s writes nothing", async (line, code, says) => {
@@ -111,6 +114,59 @@ test("prepare leaves equal settings untouched, and says whether the server has c
   expect(await outcome(`${prepare} --patterns c* --dry-run`)).toMatchObject({ changed: true });
   expect(await outcome(withKey)).toMatchObject({ changed: true });
   expect(statSync(at("server.yaml"))).toMatchObject({ ino, mtimeMs });
+});
+
+/** A prepared server that runs. `beside` gives the status of a member among these other bolts. */
+async function runningMember(options: string) {
+  const prepared = await server();
+  expect((await prepared.cli(`${withKey} ${options}`)).code).toBe(0);
+  const lock = lockDataDir(prepared.at("data"));
+  onTestFinished(() => lock.release());
+  const beside =
+    (...others: Parameters<typeof boltReport>[0][]) =>
+    () =>
+      statusAnswer({
+        spannerId: "prod",
+        bolts: [
+          boltReport({ id: east, name: "east-1", patterns: ["*"], version: "0.5.0" }),
+          ...others.map((one) => boltReport(one)),
+        ],
+      });
+  return { ...prepared, beside };
+}
+
+test("--take-rest replaces the pattern *, and giving the rest up leaves a file that 0.4.0 reads", async () => {
+  const { cli, yaml, beside } = await runningMember("--patterns *,db*");
+  expect((await cli(`${prepare} --take-rest`, beside())).out).toMatch(/patterns: +db\*, \(the rest\)/u);
+  expect(parse(yaml())).toMatchObject({ spanner: { patterns: ["db*"], take_rest: true } });
+  expect(JSON.parse((await cli(`${prepare} -o json`, beside())).out)).toMatchObject({ takesRest: true });
+  expect((await cli(`${prepare} --no-take-rest`, beside())).code).toBe(0);
+  expect(yaml()).not.toContain("take_rest");
+});
+
+test.each([
+  [{ takesRest: true }, /^PATTERN_OVERLAP: Only one bolt can take the rest, and west has it/u],
+  [{ version: "0.4.0+20270102200338" }, /^BOLT_TOO_OLD: .* an earlier one runs on west/u],
+])("the rest is refused beside a bolt with %o", async (other, refusal) => {
+  const { cli, yaml, beside } = await runningMember("--patterns *");
+  const before = yaml();
+  const west = { id: "b".repeat(64) as typeof east, name: "west", patterns: [], ...other };
+  expect((await cli(`${prepare} --take-rest`, beside(west))).err).toMatch(refusal);
+  expect(yaml()).toEqual(before);
+});
+
+test("a member keeps its name, whether an option or the file gives another", async () => {
+  const { cli, beside } = await runningMember("--name dbs");
+  expect((await cli(`${prepare} --name dbs`, beside())).err).toMatch(/A member keeps its name.* as east-1/u);
+  const { code, out, err } = await cli(prepare, beside());
+  expect([code, out]).toEqual([0, expect.stringMatching(/name: +east-1/u)]);
+  expect(err).toContain('stays "east-1", not "dbs"');
+});
+
+test("a mistake that the file had before is pointed out, and stops nothing", async () => {
+  const { at, cli, yaml } = await server();
+  writeFileSync(at("server.yaml"), withBoltSettings(yaml(), { spannerId: "prod", patterns: ["n[1-20]"] }) ?? "");
+  expect(await cli(withKey)).toMatchObject({ code: 0, err: expect.stringMatching(/Warning: .*n1\[0-9\]/u) as string });
 });
 
 test("the id of a running member is not changed, and that of a server that waits to join is", async () => {

@@ -119,7 +119,8 @@ function usesAtPrimary(room: EnvoysRoom, token: string, primary: BoltId): number
  * those count whose machines have come here.
  */
 function usesAtStandby(room: EnvoysRoom, token: string, standby: BoltId, { roster }: World): number {
-  const isOnlyStandby = roster.view().byId.get(standby)?.patterns.length === 0;
+  const member = roster.view().byId.get(standby);
+  const isOnlyStandby = member?.patterns.length === 0 && member.rest === null;
   const logged = room.ledger.log.usesOf(token, standby).filter((use) => isForgotten(room, use));
   return machinesIn(logged.filter(({ envoy }) => isOnlyStandby || room.ledger.get(envoy) !== undefined));
 }

@@ -1,9 +1,11 @@
 /** CLAIM: changed patterns become a row, at start and on reload. */
 import { expect, test } from "vitest";
 import type { BoltConfig } from "../../../../../src/core/rooms/context.ts";
+import { Roster } from "../../../../../src/core/roster/roster.ts";
 import type { HarnessBolt } from "../../../../support/harness-bolt.ts";
 import { Harness } from "../../../../support/harness.ts";
 import { codeOf, found, invite, reload, spanner } from "../../../../support/harness-membership.ts";
+import { hostname } from "../../../../support/patterns.ts";
 
 const patternsOf = (bolt: HarnessBolt): string[] =>
   bolt.roster
@@ -110,4 +112,42 @@ test("AD-4 of two reloads in a row the later one wins, also where it takes the p
   expect(boxes.map(({ answer }) => codeOf(answer))).toEqual(["reconfigured", "reconfigured"]);
   expect(patternsOf(east)).toEqual(before);
   expect(settingsOf(east).patterns).toEqual(before);
+});
+
+/** The owner of a name at a bolt that has got the first rows only, for each number of rows. */
+function ownersRowByRow(bolt: HarnessBolt): (string | undefined)[] {
+  const roster = Roster.create();
+  return bolt.roster.ofAuthor(bolt.id).map((row) => {
+    roster.merge([row]);
+    return roster.routing().route(hostname("mail1"))?.pattern?.text;
+  });
+}
+
+test("VI-26 a change between * and the rest leaves no gap, wherever the rows are cut off", () => {
+  const east = found(new Harness(), "east");
+  east.execute(reload(["*"]));
+  east.execute(reload([], { takesRest: true }));
+  east.execute(reload(["*"]));
+  expect(ownersRowByRow(east).slice(1)).toEqual(["*", "*", "(the rest)", "*", "*"]);
+});
+
+test("VI-26 a founder has the rest by the time that it answers", () => {
+  const east = new Harness().bolt("east", { takesRest: true });
+  const answer = east.execute({ type: "init", dryRun: false });
+  expect(answer).toMatchObject({ type: "founded", genesis: east.roster.view().genesis });
+  expect(east.roster.ofAuthor(east.id).map(({ message }) => message.body.kind)).toEqual(["genesis", "rest"]);
+});
+
+test("VI-26 a second bolt is refused the rest, with all its other new settings", () => {
+  const harness = new Harness();
+  const [east, west] = spanner(harness, "east", "west");
+  east.execute(reload([], { takesRest: true }));
+  harness.gossip();
+  expect(west.execute(reload(["db*"], { takesRest: true }))).toMatchObject({
+    refusal: { code: "PATTERN_OVERLAP", message: "Only one bolt can take the rest, and east has it." },
+  });
+  expect(patternsOf(west)).toEqual(west.config.patterns);
+  expect(west.execute({ type: "route-explain", hostname: "db1" })).toMatchObject({
+    route: { ownerName: "east", pattern: "(the rest)", because: "No pattern matches it, and east takes the rest." },
+  });
 });

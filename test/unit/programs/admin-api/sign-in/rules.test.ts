@@ -71,6 +71,21 @@ test.each([
 });
 
 test.each([
+  ["organization:acme*", ["This prefix ends inside a name, so it also matches organization:acme-other"]],
+  ["organization:acme-*", ["This prefix ends inside a name"]],
+  ["organization:acme:*", []],
+  ["repo:acme/*", []],
+])("a viewer's rule on %s is valid, with the warnings %j", (sub, said) => {
+  const section = jobs("other", {}, { rules: [{ name: "ci", role: "viewer", claims: { sub } }] });
+  expect(
+    readServerConfig(`sign_in: ${JSON.stringify(section)}`, null, { hostname: "east", folder: "/" }),
+  ).toMatchObject({
+    lintWarnings: [],
+    warnings: said.map((text) => ({ message: expect.stringContaining(text) as string })),
+  });
+});
+
+test.each([
   [true, people(ops), person({ groups: ["dev", "ops"] })],
   [true, people({ "realm.roles": ["a", "b"] }), person({ realm: { roles: ["b"] } })],
   [true, people({ "https://example.com/team": 7 }), person({ "https://example.com/team": "7" })],

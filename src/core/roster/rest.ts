@@ -1,0 +1,51 @@
+/**
+ * The rest is every hostname that no pattern of a member matches. One bolt can take it, by a REST row (VI-26). Unlike
+ * the pattern `*` it overlaps nothing, so other bolts can claim patterns out of it, and it gets their names back when
+ * they give the patterns up or leave.
+ */
+import { required } from "../kernel/assert.ts";
+import type { Refusal } from "../kernel/refusal.ts";
+import { parsePattern, type Pattern } from "../pattern/glob.ts";
+
+/** The first release that knows the rest. An earlier one finds no owner for its names. */
+export const restVersion = "0.5.0";
+
+const anyName = parsePattern("*");
+
+/** Stands for the rest wherever a pattern is shown. No real pattern has its text. */
+export const restPattern: Pattern = Object.freeze({
+  ...required(anyName.ok ? anyName.value : undefined, "* is a pattern"),
+  text: "(the rest)",
+});
+
+/** The hostnames that a bolt has, or asks for. */
+export interface OwnNames {
+  readonly patterns: readonly string[];
+  readonly takesRest?: boolean | undefined;
+}
+
+/** The patterns, followed by the text of the rest if it is taken. */
+export function claimTexts({ patterns, takesRest }: OwnNames): readonly string[] {
+  return takesRest === true ? [...patterns, restPattern.text] : patterns;
+}
+
+/** The reverse of `claimTexts`. */
+export function ownNamesOf(texts: readonly string[]): { patterns: readonly string[]; takesRest: boolean } {
+  return { patterns: texts.filter((text) => text !== restPattern.text), takesRest: texts.includes(restPattern.text) };
+}
+
+/** Why a bolt cannot take the rest, given the name of the active bolt that has it and those of the older members. */
+export function restRefusal(holder: string | undefined, older: readonly string[]): Refusal | null {
+  if (holder !== undefined) {
+    return {
+      code: "PATTERN_OVERLAP",
+      message: `Only one bolt can take the rest, and ${holder} has it.`,
+      value: restPattern.text,
+      next: `leave out spanner.take_rest here, or first drain ${holder} or give the rest up there`,
+    };
+  }
+  if (older.length === 0) return null;
+  const value = older.join(", ");
+  const message = `Taking the rest needs release ${restVersion} on every bolt, and an earlier one runs on ${value}.`;
+  return { code: "BOLT_TOO_OLD", message, value, next: `upgrade vigosrv on ${value}` };
+}
