@@ -18,6 +18,14 @@ export interface Figures {
     readonly median_ms: number | null;
     readonly worst_ms: number | null;
   };
+  /** How the seeds of the topic `convergence` ended, each with its histories and its scenario. */
+  readonly ended: {
+    readonly runs: number;
+    /** With running members that can talk and still differ. Such a run has failed. */
+    readonly apart: number;
+    /** With two sides that have removed each other, and so cannot talk. */
+    readonly severed: number;
+  };
   readonly assertions: Readonly<Record<string, { readonly judged: number; readonly skipped: number }>>;
 }
 
@@ -61,6 +69,7 @@ export function figuresOf(counts: Coverage): Figures {
       median_ms: timeOf(outlasted / 2),
       worst_ms: timeOf(outlasted),
     },
+    ended: { runs: 0, apart: 0, severed: 0, ...countsOf("ended", counts) },
     assertions: Object.fromEntries(assertions),
   };
 }

@@ -28,7 +28,7 @@ import { findCause, kindsOf, type Cause } from "./causes.ts";
 import { countsOfRun } from "./counts.ts";
 import { addCoverage, cellsMet, type Coverage } from "./coverage.ts";
 import { phaseOf, phaseOfCopy, type Moment } from "./phases.ts";
-import type { LimitationId } from "../invariants/gen/limitations.ts";
+import { isDivergence } from "../invariants/agreement.ts";
 import { excuseEntry, reachedIn } from "./reach.ts";
 import { oracleText } from "../invariants/violation.ts";
 
@@ -80,15 +80,14 @@ const timelessHost: SeedHost = { nowMs: () => 0, isStopped: () => false };
 
 export async function playSeed(order: SeedOrder, host = timelessHost): Promise<SeedResult> {
   const { topic, seed } = order;
-  const excused: string[] = [];
-  const excuse = (id: LimitationId): void => void excused.push(excuseEntry(id));
-  const histories = topic === "convergence" ? tryHistories(seed, { excuse }) : { count: 0, failure: null };
+  const histories = topic === "convergence" ? tryHistories(seed) : { count: 0, failure: null };
   const result = histories.failure === null ? await playScenario(order, host) : failedHistory(order, histories.failure);
-  return {
-    ...result,
-    reached: [...new Set([...result.reached, ...excused])],
-    counts: { ...result.counts, histories: histories.count },
+  const ended = {
+    "ended runs": 1,
+    "ended apart": Number(result.report.violations.some(isDivergence)),
+    "ended severed": Number(result.reached.includes(excuseEntry("sides-removed-each-other"))),
   };
+  return { ...result, counts: { ...result.counts, histories: histories.count, ...(topic === "convergence" && ended) } };
 }
 
 async function playScenario(order: SeedOrder, host: SeedHost): Promise<SeedResult> {

@@ -90,7 +90,7 @@ export function summaryText({ seeds, aimed, failed, wall_ms, causes, unfinished,
 
 /** What was tried, how the rosters converged, and which known limitations were met. */
 export function figuresText(figures: Figures & Pick<Summary, "limitations">): string {
-  const { tried, convergence, limitations } = figures;
+  const { tried, convergence, ended, limitations } = figures;
   const { diverged, outlasted_faults: outlasted, median_ms: median, worst_ms: worst } = convergence;
   const histories = tried.histories === 0 ? "" : `${amount(tried.histories)} histories of the roster alone, and `;
   const scenarios = `${amount(tried.scenarios)} ${tried.scenarios === 1 ? "scenario" : "scenarios"}`;
@@ -105,7 +105,14 @@ export function figuresText(figures: Figures & Pick<Summary, "limitations">): st
     lines.push(
       `converged after that: in ${spanText(median)} (median), at worst in ${spanText(worst)} of simulated time`,
     );
+  if (ended.runs > 0)
+    lines.push(
+      `ended apart: ${amount(ended.apart)} of ${amount(ended.runs)} runs with running members that can talk and still differ, ` +
+        `and ${amount(ended.severed)} with bolts that have removed each other`,
+    );
   const met = Object.entries(limitations)
+    .map(([id, seeds]) => [id, id === "sides-removed-each-other" ? seeds - ended.severed : seeds] as const)
+    .filter(([, seeds]) => seeds > 0)
     .sort(([, a], [, b]) => b - a)
     .map(([id, seeds]) => `${id} ${seeds}`);
   return textOf([...lines, ...listed("known limitations, with the seeds that met them", met)]);
@@ -182,7 +189,7 @@ function listed(title: string, names: readonly string[]): string[] {
   ];
 }
 
-function amount(count: number): string {
+export function amount(count: number): string {
   return count.toLocaleString("en-US");
 }
 

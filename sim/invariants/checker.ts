@@ -45,7 +45,8 @@ import { memberFindings, setName, tokenFindings, type Finding } from "./roster-c
 import { Spreading } from "./spreading.ts";
 import { Violations, type Concern, type Violation } from "./violation.ts";
 import { hasDeparted } from "../../src/core/roster/view.ts";
-import { fewOf, namerOf, rosterGaps } from "../world/names.ts";
+import { divergenceFindings } from "./agreement.ts";
+import { fewOf, namerOf } from "../world/names.ts";
 
 /** A row that a bolt acknowledged to its operator. */
 export interface Acknowledged {
@@ -488,19 +489,16 @@ export class Checker {
     const members = healthy.filter((process) => process.status()?.phase === "member");
     for (const process of healthy) this.#checkPhase(process, members);
     for (const process of healthy) this.#report(process, leaverFindings(process, members));
-    const groups = new Map<string, { readonly process: SimProcess; readonly digest: string }>();
-    for (const process of members) {
-      const roster = required(process.bolt(), "a member is not running").roster;
-      const genesis = roster.view().genesis ?? "";
-      const first = groups.get(genesis);
-      if (first === undefined) groups.set(genesis, { process, digest: roster.digest() });
-      else if (first.digest !== roster.digest()) {
-        if (areSevered(first.process, process)) this.excuse("sides-removed-each-other");
-        else {
-          const gaps = rosterGaps([process, first.process]);
-          this.fail("I12", process.name, `its roster still differs from that of ${first.process.name}; ${gaps}`);
-        }
-      }
+    // Each side of a spanner whose bolts have removed each other is compared with a member of its own. That one
+    // runs this release if any does, because more can be demanded of two such bolts.
+    const firsts: SimProcess[] = [];
+    const isOld = ({ build }: SimProcess): number => Number(build.release !== "current");
+    for (const process of members.toSorted((one, other) => isOld(one) - isOld(other))) {
+      const others = firsts.filter((other) => other.genesis() === process.genesis());
+      const first = others.find((other) => !areSevered(other, process));
+      if (first === undefined) firsts.push(process);
+      else this.#report(process, divergenceFindings(process, first));
+      if (first === undefined && others.length > 0) this.excuse("sides-removed-each-other");
       this.#checkFreshness(process, members);
     }
   }

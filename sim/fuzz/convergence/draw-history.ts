@@ -151,7 +151,7 @@ class Draft {
     const number = this.#steps.length + 1;
     const name = `${plain.do}-${number}`;
     const step = { ...plain };
-    if (step.do !== "tell") {
+    if (step.do !== "tell" && step.do !== "meet") {
       step.as = name;
       if (step.do !== "profile") {
         const holding = this.history.holdings[step.by];

@@ -2,25 +2,29 @@
  * Judges the exchange between the rosters that the bolts of a history end with (RO-11 to RO-14). It has to make them equal
  * soon and cheaply: in a running spanner a slow or wasteful exchange hides behind the next one.
  */
-import { draftVouch } from "../../../src/core/roster/vouch.ts";
+import type { BoltId } from "../../../src/core/kernel/id.ts";
+import { closureOf } from "../../../src/core/roster/ancestry.ts";
 import { answerFetch, answerReconcile, exchangeLimits, fetchMissing } from "../../../src/core/roster/exchange.ts";
 import { Roster } from "../../../src/core/roster/roster.ts";
 import type { SignedRow } from "../../../src/core/roster/row.ts";
 import type { Finding } from "../../invariants/roster-checks.ts";
-import type { LimitationId } from "../../invariants/gen/limitations.ts";
+import { keyOfName } from "./bodies.ts";
 import { difference, differenceText } from "./difference.ts";
 import { exchange } from "./exchange-runner.ts";
-import { signedRow, type History } from "./history.ts";
+import type { History, Meeting } from "./history.ts";
+import { isMemberIn, meet, type Party } from "./meeting.ts";
 import { idsOf } from "./readings.ts";
 import { historyBolts, type BoltName } from "./steps.ts";
 import { vectorOf } from "../../../src/core/roster/vector.ts";
 
-export type Excuse = (limitation: LimitationId) => void;
-
 /** Each removal that comes to light may change which rows count, and so need a further exchange. */
 const roundsMax = 8;
 
-export function brokenExchange(history: History, excuse: Excuse): Finding | undefined {
+export function brokenExchange(history: History): Finding | undefined {
+  for (const { asker, responder } of history.meetings) {
+    const text = meet(partyOf(asker), partyOf(responder)).why;
+    if (text !== undefined) return ["I12", `${text}; ${asker[0]} met ${responder[0]}`];
+  }
   // A small page has room for the largest row, and in a quarter of it for the heads of any log.
   const heads = Object.values(history.holdings).flatMap((one) => one.authors().map((key) => one.heads(key).length));
   const smallBytes = Math.max(600 + 300 * Math.max(...heads), ...history.rows.map(({ bytes }) => 3 * bytes.length));
@@ -30,27 +34,43 @@ export function brokenExchange(history: History, excuse: Excuse): Finding | unde
     ["d", "a", smallBytes],
   ] as const;
   for (const [asker, responder, limitBytes] of meetings) {
-    const text = whyUneven(rosterOf(history, asker), rosterOf(history, responder), limitBytes, excuse);
+    const text =
+      whyMembersApart(rosterOf(history, asker), rosterOf(history, responder), limitBytes) ??
+      whyUneven(rosterOf(history, asker), rosterOf(history, responder), limitBytes);
     if (text !== undefined) return ["I12", `${text}; ${asker} asked ${responder}, in pages of ${limitBytes} bytes`];
   }
   const text = whyWaiting(rosterOf(history, "b"), rosterOf(history, "a"));
   return text === undefined ? undefined : ["I12", `${text}; b got the last row of a`];
 }
 
-/** Lets a bolt that is a member in both rosters vouch, until nothing moves. False if there is no such bolt. */
-function vouchUntilEven(one: Roster, other: Roster, limitBytes: number): boolean {
-  for (let size = -1; size !== one.size() + other.size() && one.digest() !== other.digest();) {
-    size = one.size() + other.size();
-    const member = one.view().members.find(({ id }) => other.view().byId.get(id)?.standing.status === "member");
-    if (member === undefined) return false;
-    for (const roster of [one, other]) {
-      const draft = draftVouch(roster, member.id, 1, 0);
-      if (draft !== null) roster.merge([signedRow(draft.header, draft.body)]);
-    }
-    exchange(one, other, limitBytes);
-    exchange(other, one, limitBytes);
+function partyOf([bolt, rows]: Meeting["asker"]): Party {
+  return { id: keyOfName(bolt), roster: Roster.restore({ rows, profiles: [], waiting: [] }) };
+}
+
+/**
+ * The bolts of a history write on when they are no members. So their rosters are put into the hands of keys that are
+ * members in both, and of others if an exchange shows that those are out.
+ */
+function whyMembersApart(one: Roster, other: Roster, limitBytes: number): string | undefined {
+  const common = (): BoltId[] => one.view().members.flatMap(({ id }) => (isMemberIn(other, id) ? id : []));
+  for (let round = 0; round < roundsMax; round++) {
+    const [oldest, next = oldest] = common();
+    if (oldest === undefined || next === undefined) break;
+    const text = meet({ id: oldest, roster: one }, { id: next, roster: other }, { limitBytes }).why;
+    if (text !== undefined || [oldest, next].every((id) => common().includes(id))) return text;
   }
-  return true;
+  return undefined;
+}
+
+/**
+ * Whether the recovery key depends on a row that no exchange passes on, because it was cut off and no counting row
+ * descends from it. A new key can cut off the LEAVE that made its author the oldest bolt, for example.
+ */
+function hasHiddenReplacement(roster: Roster): boolean {
+  const { recoveryKeys, countingHeads } = roster.view();
+  const exchanged = closureOf(roster.index, [...countingHeads.values()].flat());
+  const rows = roster.index.all().filter(({ message }) => exchanged.has(message.id));
+  return difference(Roster.restore({ rows, profiles: [], waiting: [] }).view().recoveryKeys, recoveryKeys) !== null;
 }
 
 /** Neighbors hold different halves of the profiles. */
@@ -59,7 +79,7 @@ function rosterOf({ holdings, profiles }: History, bolt: BoltName): Roster {
   return Roster.restore({ rows: holdings[bolt].all(), profiles: some, waiting: [] });
 }
 
-function whyUneven(asker: Roster, responder: Roster, limitBytes: number, excuse: Excuse): string | undefined {
+function whyUneven(asker: Roster, responder: Roster, limitBytes: number): string | undefined {
   const both = Roster.restore({ rows: [...asker.index.all(), ...responder.index.all()], profiles: [], waiting: [] });
   const isPlain = limitBytes === exchangeLimits.pageBytes && [asker, responder, both].every(isPlainRoster);
   const lacked = lackedBy(asker, both).length + lackedBy(responder, both).length;
@@ -75,8 +95,9 @@ function whyUneven(asker: Roster, responder: Roster, limitBytes: number, excuse:
   for (let round = 1; round < rounds && asker.digest() !== responder.digest(); round++)
     if (round % 2 === 0) exchange(asker, responder, limitBytes);
     else exchange(responder, asker, limitBytes);
-  if (!isPlain && !vouchUntilEven(asker, responder, limitBytes)) return undefined;
   const found = difference(summaryOf(asker), summaryOf(responder));
+  // Exchanges alone cannot even that out. It takes a VOUCH, and `whyMembersApart` has demanded the outcome.
+  if (found !== null && [asker, responder].some(hasHiddenReplacement)) return undefined;
   if (found !== null)
     return `two rosters differ after ${rounds === 1 ? "an exchange" : `${rounds} exchanges`}; ${differenceText("vector", found)}`;
   if (isPlain && rows > lacked)

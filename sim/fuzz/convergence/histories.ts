@@ -5,7 +5,7 @@ import type { Violation } from "../../invariants/violation.ts";
 import { ScenarioRandom } from "../scenario-random.ts";
 import { failureKeyOf } from "../shrink.ts";
 import { drawHistory } from "./draw-history.ts";
-import { brokenExchange, type Excuse } from "./exchange-laws.ts";
+import { brokenExchange } from "./exchange-laws.ts";
 import { History } from "./history.ts";
 import { brokenLaw } from "./merge-laws.ts";
 import { inWords, pickedStepSchema, type PickedStep } from "./picked-steps.ts";
@@ -35,7 +35,7 @@ const stepsSchema = z
         if (!names.has(name)) refuse(`No earlier step writes a row called ${name}. Give one that name with "as".`);
       const own = ("as" in step ? step.as : undefined) ?? `${step.do}-${at + 1}`;
       if (names.has(own)) refuse(`An earlier row is called ${own} too. Give this one another name with "as".`);
-      if (step.do !== "tell" && step.do !== "profile") names.add(own);
+      if (!["tell", "meet", "profile"].includes(step.do)) names.add(own);
     }
   });
 
@@ -48,14 +48,11 @@ export interface TriedHistories {
   readonly failure: (Breach & { readonly history: readonly Step[] }) | null;
 }
 
-export function tryHistories(
-  seed: number,
-  { shrinks = true, excuse }: { shrinks?: boolean; excuse?: Excuse } = {},
-): TriedHistories {
+export function tryHistories(seed: number, { shrinks = true } = {}): TriedHistories {
   const random = new ScenarioRandom(seed);
   for (let count = 1; count <= historiesPerSeed; count++) {
     const steps: Step[] = [];
-    const breach = breachOf(() => drawHistory(random, steps), excuse);
+    const breach = breachOf(() => drawHistory(random, steps));
     if (breach !== null) return { count, failure: shrinks ? shrunk(steps, breach) : { ...breach, history: steps } };
   }
   return { count: historiesPerSeed, failure: null };
@@ -71,18 +68,23 @@ export function grow(steps: readonly AnyStep[]): History {
 }
 
 /** Null if all laws hold. */
-export function judgeHistory(steps: readonly AnyStep[], excuse?: Excuse): Breach | null {
-  return breachOf(() => grow(steps), excuse);
+export function judgeHistory(steps: readonly AnyStep[]): Breach | null {
+  return breachOf(() => grow(steps));
 }
 
-function breachOf(make: () => History, excuse: Excuse = () => undefined): Breach | null {
+function breachOf(make: () => History): Breach | null {
   try {
     const history = make();
-    const finding = brokenForm(history) ?? brokenLaw(history) ?? brokenExchange(history, excuse);
+    const finding = brokenForm(history) ?? brokenLaw(history) ?? brokenExchange(history);
     return finding === undefined ? null : { oracle: finding[0], text: history.withNames(finding[1]) };
   } catch (caught) {
-    return { oracle: caught instanceof Bug ? "bug" : "exception", text: String(caught) };
+    return breachBy(caught);
   }
+}
+
+/** An exception of the roster's code is a finding like any other. */
+export function breachBy(caught: unknown): Breach {
+  return { oracle: caught instanceof Bug ? "bug" : "exception", text: String(caught) };
 }
 
 /** Takes out steps, and then choices, until the failure needs every one that is left. */

@@ -19,7 +19,7 @@ import { vectorOf } from "../../../src/core/roster/vector.ts";
 import { hasDeparted, isLost, isReplacedBy, type RosterView } from "../../../src/core/roster/view.ts";
 import { keyOfName } from "./bodies.ts";
 import type { ReferenceRoster } from "./reference-roster.ts";
-import { claimedPatterns, historyBolts, keyNames, pinnedHostnames } from "./steps.ts";
+import { claimedPatterns, historyBolts, keyNames, routedHostnames } from "./steps.ts";
 
 /** A question, to be asked with each argument that `over` gives. */
 export interface Reading<Argument = unknown> {
@@ -39,13 +39,12 @@ function per<Argument>(over: Reading<Argument>["over"]) {
 
 const keys = keyNames.map(keyOfName);
 const founder = keyOfName("a");
-const hostnames = [...pinnedHostnames, ...historyBolts.map((name) => `${name}-1`)] as Hostname[];
 const typedNames = [...historyBolts, "", "rec", founder, founder.slice(0, 6)];
 
 const once = per(() => [undefined]);
 const perKey = per(() => keys);
 const perRow = per(({ index }) => idsOf(index.all()));
-const perHostname = per(() => hostnames);
+const perHostname = per(() => routedHostnames);
 const perName = per(() => typedNames);
 const perMember = per((roster) => roster.view().members.map(({ id }) => id));
 const perWriter = per((roster) =>

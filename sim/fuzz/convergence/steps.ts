@@ -1,5 +1,6 @@
-/** The steps of a history, as its file has them. Each but `tell` and `profile` writes one row, and says all its choices. */
+/** The steps of a history, as its file has them. Each but `tell`, `meet` and `profile` writes one row. */
 import { z } from "zod";
+import type { Hostname } from "../../../src/core/pattern/hostname.ts";
 import { troubles } from "../../../src/core/roster/rollout-rows.ts";
 
 export const historyBolts = ["a", "b", "c", "d", "e"] as const;
@@ -8,12 +9,15 @@ export type BoltName = (typeof historyBolts)[number];
 export const recoveryNames = ["recovery", "recovery-2", "recovery-3"] as const;
 export const keyNames = [...historyBolts, ...recoveryNames] as const;
 export const pinnedHostnames = ["p0-1", "p1-1", "p2-1", "p3-1"] as const;
+export const routedHostnames = [...pinnedHostnames, ...historyBolts.map((name) => `${name}-1`)] as Hostname[];
 /** Two of these share a hostname only if they are the same. The last is no valid pattern. */
 export const claimedPatterns = ["p0-*", "p1-*", "p2-*", "p3-*", "p4-["] as const;
 export const serviceStates = ["active", "draining", "leaving"] as const;
 export const actTypes = ["halt", "resume", "lapse", "skip", "finish"] as const;
 /** The name of the first row, which no step writes. */
 export const founding = "founding";
+/** The number of values of `tie`. That is enough to put six rows in any order, whichever is written first. */
+export const tieCount = 63;
 
 const bolt = z.enum(historyBolts);
 const key = z.enum(keyNames);
@@ -38,6 +42,8 @@ const placement = {
   /** The newest row that its author admits to have seen. */
   seen: word.optional(),
   incarnation: count.optional(),
+  /** Of rows with one rank, that with the lower number here comes first. Otherwise their hashes decide. */
+  tie: count.max(tieCount - 1).optional(),
 };
 
 /** The recovery key that signs in place of the bolt. */
@@ -48,7 +54,8 @@ function writing<const Deed extends string, Fields extends z.ZodRawShape>(deed: 
 }
 
 export const stepSchema = z.discriminatedUnion("do", [
-  z.strictObject({ by: bolt, do: z.literal("tell"), bolt }),
+  z.strictObject({ by: bolt, do: z.literal("tell"), bolt, rows: rows.optional() }),
+  z.strictObject({ by: bolt, do: z.literal("meet"), bolt }),
   z.strictObject({
     by: bolt,
     do: z.literal("profile"),
@@ -94,10 +101,10 @@ export const stepSchema = z.discriminatedUnion("do", [
 ]);
 
 export type Step = z.infer<typeof stepSchema>;
-export type WritingStep = Exclude<Step, { do: "tell" }>;
+export type WritingStep = Exclude<Step, { do: "tell" | "meet" }>;
 export type RowStep = Exclude<WritingStep, { do: "profile" }>;
 
-const rowFields = new Set(["after", "seen", "invite", "cut", "takeovers", "known", "shown", "of"]);
+const rowFields = new Set(["after", "seen", "invite", "cut", "takeovers", "known", "shown", "of", "rows"]);
 
 /** The names of the rows that a step refers to. */
 export function rowsNamedBy(step: object): string[] {

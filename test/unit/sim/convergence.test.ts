@@ -121,6 +121,14 @@ test("one line has the tiers, and the exercises that were skipped", () => {
   );
 });
 
+test("one line has the runs that ended apart and those that cannot talk, and other limitations stand apart", () => {
+  const figures = figuresOf({ "ended runs": 20, "ended apart": 1, "ended severed": 2 });
+  expect(figuresText({ ...figures, limitations: { "sides-removed-each-other": 2, "slow-clock": 3 } })).toBe(
+    "ended apart: 1 of 20 runs with running members that can talk and still differ, and 2 with bolts that have removed each other\n" +
+      "known limitations, with the seeds that met them (1): slow-clock 3\n",
+  );
+});
+
 test("the figures of shards add up, also beside a shard that has none", () => {
   const plan: Plan = { seeds: [1, 3], topics: ["fleet"], shards: 3, aim_every: 0, bytes: false };
   const title = limitations["order-not-passed-on"];
@@ -158,7 +166,21 @@ history:
   - {by: b, do: remove, bolt: a, cut: [admit-4], signer: recovery-2}
 `),
   );
-  const excused = new Set<string>();
-  expect(judgeHistory(history, (id) => void excused.add(id))).toBeNull();
-  expect([...excused]).toEqual([]);
+  expect(judgeHistory(history)).toBeNull();
+});
+
+test("a joiner that gets an undone removal a page before its undoing is offered the rest", () => {
+  const { history } = historyFileSchema.parse(
+    parse(`
+seed: 1
+history:
+  - {by: a, do: invite}
+  - {by: a, do: admit, bolt: b, invite: invite-1}
+  - {by: a, do: invite}
+  - {by: e, do: remove, bolt: a, cut: [], signer: recovery}
+  - {by: a, do: replace-recovery, former: recovery, key: recovery-3, cut: [], consent: true}
+  - {by: e, do: tell, bolt: a}
+`),
+  );
+  expect(judgeHistory(history)).toBeNull();
 });
