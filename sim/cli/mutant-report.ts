@@ -27,9 +27,15 @@ export interface MutantReport {
   readonly seeds_changed: number | null;
   /** Mutants with which it failed seeds that neither fails alone. It did not play the seeds that they got. */
   readonly took_turns_with: readonly string[];
+  /** Only with `--explore`: the number of orders at which the search ended. */
+  readonly depth?: number;
 }
 
-export function mutantReport(mutant: Mutant, score: Score, { functions, sites }: Switched): MutantReport {
+export function mutantReport(
+  mutant: Mutant,
+  score: Score,
+  { functions, sites }: Pick<Switched, "functions" | "sites">,
+): MutantReport {
   const { name, area, bug, about } = mutant;
   const { found } = score;
   const isKilled = found !== null && found.oracle !== null && found.oracle !== "hang" && found.oracle !== "exception";
@@ -64,8 +70,8 @@ export function reportLines(report: MutantReport): string[] {
   return [`${labelsOf(report)} ${resultText(report)}`, ...details.map((line) => `      ${line}`)];
 }
 
-function resultText({ result, seeds_played: played, oracle, text }: MutantReport): string {
-  const seeds = `${played} ${played === 1 ? "seed" : "seeds"}`;
+function resultText({ result, seeds_played: played, depth, oracle, text }: MutantReport): string {
+  const seeds = depth === undefined ? countText(played, "seed") : countText(depth, "order");
   if (result === "survived") return `SURVIVED ${seeds}`;
   return result === "broken"
     ? `BROKEN: ${oracle === "hang" ? "It hangs. " : ""}${text}`
@@ -74,7 +80,7 @@ function resultText({ result, seeds_played: played, oracle, text }: MutantReport
 
 function survivorLines(report: MutantReport): string[] {
   const rivals = report.took_turns_with.map((name) => `took turns with ${name}, because they fail only together`);
-  return [report.bug, reachText(report), ...rivals];
+  return report.depth === undefined ? [report.bug, reachText(report), ...rivals] : [report.bug];
 }
 
 function reachText({ seeds_reached: reached, seeds_changed: changed }: MutantReport): string {

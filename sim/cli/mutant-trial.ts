@@ -1,6 +1,12 @@
-/** Plays random scenarios on mutants, alone or many in one build, until each is found or the seeds are used up. */
+/**
+ * Plays random scenarios on mutants, alone or many in one build, until each is found or the seeds are used up. Or
+ * explores the small histories of a mutant's roster.
+ */
+import { Worker } from "node:worker_threads";
 import { countText } from "../../src/adapters/wording/amount-text.ts";
-import { buildWatched } from "../mutants/build.ts";
+import { Explorer, type PartResult } from "../fuzz/explore/explorer.ts";
+import { orderNames } from "../fuzz/explore/orders.ts";
+import { buildMutant, buildWatched } from "../mutants/build.ts";
 import { topicFor, type Mutant } from "../mutants/catalog.ts";
 import { causesOf } from "../mutants/failure.ts";
 import { Search } from "../mutants/search.ts";
@@ -10,6 +16,7 @@ import { MutantPlayer } from "./mutant-player.ts";
 import { mutantReport, type MutantReport } from "./mutant-report.ts";
 import type { Interval } from "./option-values.ts";
 import { progressEveryMs } from "./progress.ts";
+import { askThread, hangMs, playingThread } from "./threads.ts";
 
 const entry = "sim/cli/switched-worker.ts";
 
@@ -27,6 +34,29 @@ export async function tryMutant(root: string, mutant: Mutant, seeds: Interval): 
     search.scoreOf(mutant).found = { oracle: null, text: causesOf(error), seed: seeds[0] };
   }
   return mutantReport(mutant, search.scoreOf(mutant), switched);
+}
+
+export async function exploreMutant(root: string, mutant: Mutant, depthMax: number): Promise<MutantReport> {
+  const score = new Search([mutant]).scoreOf(mutant);
+  const explorer = new Explorer(orderNames);
+  let worker: Worker | undefined;
+  let depth = 0;
+  try {
+    const script = await buildMutant(root, "sim/cli/explore-worker.ts", mutant);
+    worker = new Worker(script, { eval: true, workerData: orderNames, resourceLimits: playingThread });
+    while (score.found === null && depth < depthMax)
+      for (const part of explorer.partsOf(++depth, depthMax)) {
+        const [first] = ((await askThread(worker, part, hangMs)) as PartResult).counterexamples;
+        if (first === undefined) continue;
+        score.found = { oracle: first.oracle, text: first.text, seed: 0 };
+        break;
+      }
+  } catch (error) {
+    score.found = { oracle: null, text: causesOf(error), seed: 0 };
+  }
+  await worker?.terminate();
+  const report = mutantReport(mutant, score, { functions: new Map(), sites: new Map() });
+  return { ...report, seed: null, seeds_to_kill: null, depth };
 }
 
 /** A mutant without a report has to be tried alone: it has no switch, or the common build does not compile. */

@@ -11,8 +11,8 @@ import { aboutWords, readCatalog, shippedCatalog, type Mutant } from "../mutants
 import { topFolder } from "../host/files.ts";
 import { addDrawOptions, drawnSample, saveSample, type DrawOptions } from "./mutants-draw.ts";
 import { labelsOf, reportLines, type MutantReport } from "./mutant-report.ts";
-import { tryMutant, tryTogether } from "./mutant-trial.ts";
-import { format, interval, workers, type Interval, type OutputFormat } from "./option-values.ts";
+import { exploreMutant, tryMutant, tryTogether } from "./mutant-trial.ts";
+import { depth, format, interval, workers, type Interval, type OutputFormat } from "./option-values.ts";
 
 interface MutantsOptions extends DrawOptions {
   readonly list: boolean;
@@ -20,6 +20,7 @@ interface MutantsOptions extends DrawOptions {
   readonly seeds: Interval;
   readonly jobs: number;
   readonly together: boolean;
+  readonly explore?: number;
   readonly output: OutputFormat;
 }
 
@@ -39,6 +40,11 @@ export function addMutants(root: Command): void {
     .option("--catalog <file>", "bugs of your own; their code is run")
     .option("--jobs <n>", "try so many mutants at once; the output stays in order", workers, 1)
     .option("--together", "plant all in one build, and play each seed once for all; far quicker for many", false)
+    .addOption(
+      new Option("--explore <depth>", "search with vigosim explore --orders all, and play no seeds")
+        .argParser(depth)
+        .conflicts(["seeds", "about", "together"]),
+    )
     .option("-o, --output <format>", "text, json or jsonl", format, "text")
     .addHelpText(
       "after",
@@ -49,6 +55,7 @@ vigosim fuzz. A seed kills the mutant when it fails with the bug and passes with
 Examples:
   vigosim mutants --jobs 4
   vigosim mutants standby --seeds 1..2000
+  vigosim mutants merge view --explore 2
   vigosim mutants --together --about campaign --seeds 1..1000
   vigosim mutants --draw 60 --draw-seed 7 --from roster,gossip,membership --about convergence --seeds 1..150
   vigosim mutants --draw 60 --from rooms --except gossip,membership --save sample.yaml`,
@@ -81,7 +88,9 @@ async function mutants(names: readonly string[], options: MutantsOptions): Promi
     let killed = 0;
     const known = options.together ? await tryTogether(root, chosen, options.seeds) : null;
     const tried = async (mutant: Mutant): Promise<MutantReport> =>
-      known?.get(mutant) ?? tryMutant(root, mutant, options.seeds);
+      options.explore === undefined
+        ? (known?.get(mutant) ?? tryMutant(root, mutant, options.seeds))
+        : exploreMutant(root, mutant, options.explore);
     for (const trial of limited(chosen, options.jobs, tried)) {
       const report = await trial;
       print(report, reportLines(report));

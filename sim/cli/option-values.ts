@@ -49,3 +49,9 @@ export function moment(text: string): number {
   if (span === undefined) throw new InvalidArgumentError("A time is a number with a unit, such as 90s or 5m.");
   return span;
 }
+
+/** Parses the number of orders in an explored history. Seven would take years. */
+export function depth(text: string): number {
+  if (/^[1-6]$/u.test(text)) return Number(text);
+  throw new InvalidArgumentError("A depth is a whole number from 1 to 6.");
+}

@@ -5,6 +5,7 @@ import { quoted } from "../../../src/core/kernel/text.ts";
 import { junitText, secondsOf } from "../junit.ts";
 import { writePieces } from "../../host/out-file.ts";
 import type { PlayedSeed } from "../play-seeds.ts";
+import { foundText, levelText, type Found, type Level } from "../explore-all.ts";
 import { failureText } from "../campaign-text.ts";
 
 const suites = ["properties", "scenarios"] as const;
@@ -24,7 +25,7 @@ export interface PropertyResult {
 
 /** One property test, or one topic of scenarios, over all seeds. */
 interface Case {
-  readonly suite: Suite;
+  readonly suite: Suite | "histories";
   readonly classname: string;
   readonly name: string;
   tried: number;
@@ -36,6 +37,8 @@ interface Case {
 export class Findings {
   readonly #folder: string;
   readonly #cases = new Map<string, Case>();
+  /** How far the exploration has come. */
+  #level: Level | null = null;
 
   constructor(folder: string) {
     this.#folder = folder;
@@ -62,8 +65,14 @@ export class Findings {
     else one.failure ??= { message: first.message, text };
   }
 
+  addExplored(level: Level, news: readonly Found[]): void {
+    this.#level = level;
+    const one = this.#case("histories", "vigosim explore", "every small history", 0, 0);
+    for (const found of news) fail(one, `${found.oracle}: ${found.text}`, foundText(found, "npx "), "");
+  }
+
   /** Reports that vitest or the simulator itself has failed. */
-  addBroken(suite: Suite, name: string, why: string, again: string): void {
+  addBroken(suite: Case["suite"], name: string, why: string, again: string): void {
     fail(this.#case(suite, "npm run fuzz", name, 0, 0), why, indented(why, again), `FAIL  ${name}\n`);
   }
 
@@ -78,12 +87,13 @@ export class Findings {
     const idle = suites.filter((suite) => this.#tried(suite) === 0);
     const advice = idle.length > 0 ? `No ${idle.join(" and no ")} came to an end: give it more minutes.\n` : "";
     const tried = `properties with ${values} values, ${scenarios} scenarios of ${countText(this.#casesOf("scenarios").length, "topic")}`;
-    return `${advice}${this.#cases.size - failed} passed, ${failed} failed: ${tried}`;
+    const explored = this.#level === null ? "" : `explored up to ${levelText(this.#level)}\n`;
+    return `${explored}${advice}${this.#cases.size - failed} passed, ${failed} failed: ${tried}`;
   }
 
   /** The cases have the same names every night, so that a CI system can follow them. */
   junit(): string {
-    const all = suites.map((name) => {
+    const all = [...suites, "histories" as const].map((name) => {
       const cases = this.#casesOf(name).map((one) => ({ ...one, failures: one.failure === null ? [] : [one.failure] }));
       return { name, seconds: secondsOf(cases), cases };
     });
@@ -91,7 +101,7 @@ export class Findings {
   }
 
   /** Finds or makes the case, and adds to its counts. */
-  #case(suite: Suite, classname: string, name: string, tried: number, ms: number): Case {
+  #case(suite: Case["suite"], classname: string, name: string, tried: number, ms: number): Case {
     const key = JSON.stringify([suite, classname, name]);
     const one = this.#cases.get(key) ?? { suite, classname, name, tried: 0, seconds: 0, failure: null };
     this.#cases.set(key, one);
@@ -100,7 +110,7 @@ export class Findings {
     return one;
   }
 
-  #casesOf(suite: Suite): Case[] {
+  #casesOf(suite: Case["suite"]): Case[] {
     return [...this.#cases.values()].filter((one) => one.suite === suite);
   }
 

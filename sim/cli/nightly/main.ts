@@ -1,7 +1,8 @@
 /**
  * `npm run fuzz` looks for failures with fresh seeds, for as long as it is given (TI-23). Half of the cores run the
- * property tests over and over, and the others play random scenarios whose topics take turns. Each failure is
- * printed at once with a command that repeats it, and kept in a folder.
+ * property tests over and over, and the others play random scenarios whose topics take turns. One more thread
+ * explores the histories of the roster, deeper than `vigosim explore` does by default. Each failure is printed at once
+ * with a command that repeats it, and kept in a folder.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -11,8 +12,10 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { parseArgs } from "node:util";
+import { membershipOrders } from "../../fuzz/explore/orders.ts";
 import { topics as usualTopics, type Topic } from "../../fuzz/topics.ts";
 import { whyUnavailable } from "../../releases/bundle.ts";
+import { exploreAll } from "../explore-all.ts";
 import { tuneEngine } from "../engine-flags.ts";
 import { topFolder } from "../../host/files.ts";
 import { whyNoFolder, whyUnwritable } from "../../host/out-file.ts";
@@ -21,6 +24,8 @@ import { Findings, type PropertyResult } from "./findings.ts";
 
 const usage = "npm run fuzz -- [--minutes M] [--seed N] [--out DIR] [--junit FILE] [test file...]";
 const minutesMax = 20_000;
+/** One thread needs hours for this. The seed decides with which part it begins, so each night tries others. */
+const exploredDepth = 5;
 /** When the time is over, vitest gets so long to report. */
 const graceMs = 3_000;
 /** So many of the last characters on vitest's stderr are kept. */
@@ -88,6 +93,7 @@ async function fuzz(asked: Order): Promise<void> {
   await Promise.all([
     tryProperties(search, Math.max(1, availableParallelism() - threads)),
     playScenarios(search, threads),
+    exploreHistories(search),
   ]);
   if (asked.junit !== undefined) writeFileSync(asked.junit, findings.junit());
   const summary = `${findings.summary()}, ${((Date.now() - beganMs) / 1_000).toFixed(1)} s\n`;
@@ -106,6 +112,17 @@ async function playScenarios({ findings, firstSeed, out, stop }: Search, jobs: n
   } catch (error) {
     const again = `npm run fuzz -- --seed ${firstSeed}`;
     findings.addBroken("scenarios", "vigosim", `The simulator failed: ${String(error)}`, again);
+  }
+}
+
+async function exploreHistories({ findings, firstSeed, out, stop }: Search): Promise<void> {
+  const asked = { depth: exploredDepth, orders: membershipOrders, jobs: 1, out, turn: firstSeed };
+  try {
+    for await (const { level, news } of exploreAll({ ...asked, isOver: () => stop.aborted }))
+      findings.addExplored(level, news);
+  } catch (error) {
+    const again = `npx vigosim explore --depth ${exploredDepth}`;
+    findings.addBroken("histories", "explore", `The exploration failed: ${String(error)}`, again);
   }
 }
 

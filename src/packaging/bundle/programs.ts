@@ -25,6 +25,7 @@ export const entryPoints = {
     "sim/cli/play-worker.ts",
     "sim/cli/rehearse-worker.ts",
     "sim/cli/campaign-worker.ts",
+    "sim/cli/explore-worker.ts",
     "sim/cli/compare-process.ts",
     "sim/cli/nightly/main.ts",
     "sim/real/bench/main.ts",

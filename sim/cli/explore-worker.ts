@@ -1,0 +1,10 @@
+/** A thread that explores the parts of `exploreAll`. */
+import "../../src/adapters/crypto/install-sha256.ts";
+import { workerData } from "node:worker_threads";
+import { Explorer, type Part } from "../fuzz/explore/explorer.ts";
+import type { OrderName } from "../fuzz/explore/orders.ts";
+import { serveOrders } from "./threads.ts";
+
+const explorer = new Explorer(workerData as OrderName[]);
+
+serveOrders((part: Part) => explorer.explore(part));
