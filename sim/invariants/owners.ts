@@ -112,12 +112,12 @@ function takersOf(roster: Roster): ReadonlyMap<BoltId, BoltId> {
   return takers;
 }
 
-/** The claims to the rest, oldest first. */
+/** The claims to the rest, oldest first. In the roster of an earlier release, members lack that field. */
 function restsOf(roster: Roster): Omit<Claim, "pattern">[] {
   const takers = takersOf(roster);
   const claims = roster
     .view()
-    .members.flatMap(({ id, rest }) => (rest === null ? [] : { bolt: takers.get(id), age: rest }));
+    .members.flatMap(({ id, rest }) => (rest ? { bolt: takers.get(id), age: rest } : []));
   return claims.sort((a, b) => compareRows(a.age, b.age));
 }
 
