@@ -165,7 +165,7 @@ export type EnrollmentTokenAnswer =
       /** The endpoints that accept it. */
       readonly endpoints: readonly BoltEndpoint[];
       readonly lines?: TokenLines;
-      /** What a dry run would have made. */
+      /** What the dry run of a renewal would have made. */
       readonly terms?: { readonly pattern: string; readonly count: number; readonly ttlMs: number };
       readonly dryRun: boolean;
     }

@@ -62,7 +62,7 @@ const madeSchema = answer("voucher", {
   terms: z
     .object({ pattern: z.string(), count: z.number(), ttlMs: z.number() })
     .exactOptional()
-    .describe("What a dry run would have made."),
+    .describe("What the dry run of a renewal would have made."),
   dryRun: z.boolean(),
 });
 

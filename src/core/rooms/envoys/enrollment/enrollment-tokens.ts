@@ -59,7 +59,13 @@ type RequestOf<Type extends EnrollmentTokenRequest["type"]> = Extract<Enrollment
 export function makeEnrollmentToken(
   room: EnvoysRoom,
   call: CallId,
-  { pattern, count, ttlMs, dryRun }: Omit<RequestOf<"token-create">, "type">,
+  {
+    type,
+    pattern,
+    count,
+    ttlMs,
+    dryRun,
+  }: Omit<RequestOf<"token-create">, "type"> & Pick<EnrollmentTokenRequest, "type">,
   ctx: EnvoysContext,
 ): void {
   const caller: OperatorCaller = { type: "admin", call };
@@ -81,7 +87,7 @@ export function makeEnrollmentToken(
       token: null,
       endpoints: [],
       ...linesOf(parsed.value, world),
-      terms: { pattern: withoutTag(parsed.value), count, ttlMs },
+      ...(type === "token-renew" && { terms: { pattern: withoutTag(parsed.value), count, ttlMs } }),
       dryRun: true,
     });
   // The nonce need not be secret: it is the signature that cannot be guessed.

@@ -26,5 +26,5 @@ export function renewToken(
   if (others.length > 0) return ctx.refuse(call, refusals.enrollmentTokenAmbiguous(request.token, others.length + 1));
   const count = request.count ?? old.count;
   const ttlMs = request.ttlMs ?? Math.round(old.expiresMs - old.madeMs);
-  makeEnrollmentToken(room, call, { pattern: old.pattern, count, ttlMs, dryRun: request.dryRun }, ctx);
+  makeEnrollmentToken(room, call, { ...request, pattern: old.pattern, count, ttlMs }, ctx);
 }
