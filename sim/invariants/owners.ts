@@ -115,9 +115,7 @@ function takersOf(roster: Roster): ReadonlyMap<BoltId, BoltId> {
 /** The claims to the rest, oldest first. In the roster of an earlier release, members lack that field. */
 function restsOf(roster: Roster): Omit<Claim, "pattern">[] {
   const takers = takersOf(roster);
-  const claims = roster
-    .view()
-    .members.flatMap(({ id, rest }) => (rest ? { bolt: takers.get(id), age: rest } : []));
+  const claims = roster.view().members.flatMap(({ id, rest }) => (rest ? { bolt: takers.get(id), age: rest } : []));
   return claims.sort((a, b) => compareRows(a.age, b.age));
 }
 

@@ -2,7 +2,10 @@
  * Finds the runs, and the servers of a run, that cannot be expected to settle by its end. The oracles of the final state
  * are off for them.
  */
-import { isStandalone } from "../../src/core/roster/view.ts";
+import type { BoltId } from "../../src/core/kernel/id.ts";
+import type { Roster } from "../../src/core/roster/roster.ts";
+import type { Row } from "../../src/core/roster/row.ts";
+import { isStandalone, type RosterView } from "../../src/core/roster/view.ts";
 import { shareKey, type SimProcess } from "../world/process.ts";
 import { endOfFault } from "../scenario/bounds.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
@@ -91,33 +94,69 @@ function isStandaloneAgain(server: SimProcess, members: readonly SimProcess[]): 
   });
 }
 
-/** Whether a member has this server as out by a removal whose signer the server does not know as a member. */
+/**
+ * Whether a member has this server as out by a removal whose signer the server does not know as a member, and nobody
+ * can show it why that signer may remove it.
+ */
 function isRemovedByStranger(server: SimProcess, members: readonly SimProcess[]): boolean {
   const own = server.bolt()?.roster.view();
   return members.some((other) => {
     const roster = other.bolt()?.roster;
     if (own === undefined || roster?.view().genesis !== own.genesis) return false;
-    const standing = roster.view().byId.get(server.id)?.standing;
-    const cause = standing?.status === "removed" ? standing.row : roster.view().orphans.get(server.id)?.why.row;
-    const row = cause === undefined || cause === null ? undefined : roster.get(cause)?.message;
-    if (row?.body.kind !== "remove" || row.origin === own.recoveryKey) return false;
-    return own.byId.get(row.origin)?.standing.status !== "member";
+    const row = removalIn(roster, server.id);
+    if (row === undefined || row.origin === own.recoveryKey) return false;
+    if (own.byId.get(row.origin)?.standing.status === "member") return false;
+    return !canBeShownGrounds(server, members) || standsAgainst(own, row.origin, roster.view());
   });
 }
 
-/** Whether a member has removed a sponsor of this server, does not list it, and cuts at a row that it lacks. */
+/** The REMOVE that has removed this key, or has undone its admission. */
+function removalIn(roster: Roster, key: BoltId): Row | undefined {
+  const standing = roster.view().byId.get(key)?.standing;
+  const cause = standing?.status === "removed" ? standing.row : roster.view().orphans.get(key)?.why.row;
+  const row = cause === undefined || cause === null ? undefined : roster.get(cause)?.message;
+  return row?.body.kind === "remove" ? row : undefined;
+}
+
+/** Whether the server dials a member that does not list it, and neither of them runs an earlier release. */
+function canBeShownGrounds(server: SimProcess, members: readonly SimProcess[]): boolean {
+  const own = server.bolt()?.roster.view();
+  const shows = (other: SimProcess): boolean => {
+    const view = other.bolt()?.roster.view();
+    const isDialled = own?.byId.get(other.id)?.standing.status === "member" && view?.genesis === own.genesis;
+    return isDialled && other.build.release === "current" && view.byId.get(server.id)?.standing.status !== "member";
+  };
+  return server.build.release === "current" && members.some(shows);
+}
+
+/** Whether a view has the signer as out, or has a key as out by a row that does not count in the other view. */
+function standsAgainst(own: RosterView, signer: BoltId, other: RosterView): boolean {
+  if (own.byId.has(signer) || own.orphans.has(signer) || own.recoveryKeys.has(signer)) return true;
+  if ([...own.recoveryKeys.keys()].some((key) => !other.recoveryKeys.has(key))) return true;
+  return own.admitted.some(({ standing }) => "row" in standing && !other.counts(standing.row));
+}
+
+/**
+ * Whether a member has removed a sponsor of this server, does not list it, and cuts at a row that it lacks and that
+ * nobody can show it: one that is no membership row, or follows another row that it lacks.
+ */
 function isBeyondUnknownCut(server: SimProcess, members: readonly SimProcess[]): boolean {
   const own = server.bolt()?.roster;
   if (own === undefined || own.waitingCount() === 0) return false;
   const sponsors = new Set([server.id]);
   for (const id of sponsors) sponsors.add(own.view().byId.get(id)?.sponsor ?? id);
   sponsors.delete(server.id);
+  const isHidden = (head: Row | undefined): boolean =>
+    head === undefined ||
+    !["admit", "leave", "remove", "recovery"].includes(head.body.kind) ||
+    !own.index.has(head.prev ?? head.id);
   return own.waitingRows().some(({ message: { id, body } }) => {
-    if (body.kind !== "remove" || !sponsors.has(body.target) || body.cut.every((row) => own.index.has(row)))
-      return false;
+    if (body.kind !== "remove" || !sponsors.has(body.target)) return false;
+    const lacking = body.cut.filter((row) => !own.index.has(row));
     return members.some((other) => {
-      const view = other.bolt()?.roster.view();
-      return view?.counts(id) === true && !view.byId.has(server.id);
+      const roster = other.bolt()?.roster;
+      if (roster?.view().counts(id) !== true || roster.view().byId.has(server.id)) return false;
+      return lacking.some((row) => isHidden(roster.get(row)?.message) || !canBeShownGrounds(server, members));
     });
   });
 }

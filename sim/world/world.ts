@@ -15,6 +15,7 @@ import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts
 import type { BoltConfig, Note } from "../../src/core/rooms/context.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 import { encodeFrame, isPresenting } from "../../src/core/wire/frames.ts";
+import { departureOf } from "../../src/core/bolt/keyring.ts";
 import { strangerRefusal } from "../../src/core/wire/stream-refusals.ts";
 import { Loop } from "../loop/loop.ts";
 import type { ReleaseName } from "./release-names.ts";
@@ -409,9 +410,9 @@ export function pinOf(name: string): string {
 const strangerReply = packet(strangerRefusal, encodeFrame);
 
 function rowPacket(keyring: Keyring, bolt: BoltId): Packet<Frame> | null {
-  const row = keyring.departed.get(bolt);
-  if (row === undefined) return null;
-  return packet<Frame>({ type: "notification", message: { type: "row", row }, heldMs: 0 }, encodeFrame);
+  const departure = departureOf(bolt, keyring);
+  if (departure === undefined) return null;
+  return packet<Frame>({ type: "notification", message: { type: "row", ...departure }, heldMs: 0 }, encodeFrame);
 }
 
 function hostOf(address: string): string {

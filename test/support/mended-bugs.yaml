@@ -132,6 +132,11 @@ membership:
     replace: if (standing.status !== "removed") return null;
     with: return null;
 
+  removal-is-shown-without-grounds:
+    bug: A removed bolt is shown only its removal, and does not believe a remover that joined while it was off.
+    in: src/core/bolt/keyring.ts
+    replace: "return row && { row, ...(grounds && { grounds }) };"
+    with: "return row && { row };"
 policy:
   push-with-a-release-is-ignored:
     bug: An agent ignores a push that comes with the release of its hold.

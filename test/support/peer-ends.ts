@@ -71,7 +71,7 @@ export type PeerEvent =
   | { readonly type: "link"; readonly peer: BoltId; readonly isUp: boolean; readonly why: string }
   | { readonly type: "say"; readonly peer: BoltId; readonly frame: string }
   | { readonly type: "request"; readonly peer: BoltId; readonly frame: string; readonly timeoutMs: number }
-  | { readonly type: "shown"; readonly peer: BoltId; readonly row: RowId }
+  | { readonly type: "shown"; readonly peer: BoltId; readonly row: RowId; readonly grounds?: readonly RowId[] }
   | { readonly type: "foreign"; readonly tag: string }
   | { readonly type: "trouble"; readonly why: string };
 
@@ -125,7 +125,10 @@ export class PeerEnd {
           const given = answer(frame);
           if (given !== null) reply(given);
         },
-        onShown: (peer, row) => events.add({ type: "shown", peer, row: row.message.id }),
+        onShown: (peer, { row, grounds }) => {
+          const ids = grounds?.map(({ message }) => message.id);
+          events.add({ type: "shown", peer, row: row.message.id, ...(ids && { grounds: ids }) });
+        },
         onForeign: (tag) => events.add({ type: "foreign", tag }),
         onTrouble: (_peer, why) => events.add({ type: "trouble", why }),
       },

@@ -5,6 +5,10 @@ import { once } from "node:events";
 import { expect, onTestFinished, test } from "vitest";
 import { boltIdOf, rowIdOf } from "../../src/core/kernel/id.ts";
 import { sha256 } from "../../src/core/kernel/digest.ts";
+import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
+import { groundsLimits } from "../../src/core/roster/row.ts";
+import { explainedRefusal } from "../../src/core/wire/messages/parts.ts";
+import { refused } from "../../transports/grpc/handshake.ts";
 import { drawProcess, makeHello, signHello } from "../../transports/grpc/hello.ts";
 import {
   PeerEnd,
@@ -176,6 +180,21 @@ test("RW-34 a removed key is shown the row, once it has proven itself", async ()
   await stranger.handshake(west.self, { signer: newSigner() });
   const { value: refusal } = await stranger.wait("refused");
   expect({ code: refusal.code, row: refusal.row }).toEqual({ code: "KEY_REJECTED", row: undefined });
+});
+
+test("GS-102 the grounds of a removal come with the refusal, and one wrong signature voids all of it", async () => {
+  const east = await PeerEnd.open();
+  const west = await PeerEnd.open();
+  const row = removal(west.id, east.self);
+  const grounds = Array.from({ length: groundsLimits.rows }, () => removal(newSigner().id, east.self));
+  east.keep([], { departed: new Map([[west.id, row]]), grounds: new Map([[east.id, grounds]]) });
+  west.keep([east.address()]);
+  const shown = await west.events.first((one) => one.type === "shown", "row");
+  expect(shown).toMatchObject({ row: row.message.id, grounds: grounds.map(({ message }) => message.id) });
+
+  const forged = { ...removal(east.id, west.self), signature: row.signature };
+  const refusal = explainedRefusal.pack({ refusal: { code: "REMOVED", message: "Out." }, row, grounds: [forged] });
+  expect(refused(refusal, createEd25519()).shown).toBeNull();
 });
 
 test("RW-34 a bolt that is removed while its stream is open is shown the row and loses the stream", async () => {

@@ -19,7 +19,7 @@ import { Malformed } from "../../src/core/kernel/bytes.ts";
 import { toHex } from "../../src/core/kernel/hex.ts";
 import { parseRowId, type BoltId, type RowId } from "../../src/core/kernel/id.ts";
 import type { Keyring } from "../../src/core/bolt/machine.ts";
-import type { SignedRow } from "../../src/core/roster/row.ts";
+import { departureOf, type Departure } from "../../src/core/bolt/keyring.ts";
 import {
   HelloProofSchema,
   PeerMessageSchema,
@@ -58,7 +58,7 @@ export type HandshakeResult =
       readonly ok: false;
       readonly why: string;
       /** The row that explains the refusal, when the other side says that this bolt was removed. */
-      readonly row: SignedRow | null;
+      readonly shown: Departure | null;
       /** The genesis tag of the other side, when it belongs to another spanner of the same name. */
       readonly foreign: string | null;
     };
@@ -191,24 +191,24 @@ function answerProof(
     const why = "The bolt's proof of its key does not fit this connection: a proxy between the two may end TLS.";
     return refuse(pipe, "KEY_REJECTED", why);
   }
-  const row = context.keyring().departed.get(peer);
-  if (row !== undefined) return refuseRemoved(pipe, row);
+  const departure = departureOf(peer, context.keyring());
+  if (departure !== undefined) return refuseRemoved(pipe, departure);
   const bulkTicket = hasBulk ? new Uint8Array(randomBytes(ticketBytes)) : null;
   sendProof(pipe, signHello(proven, "acceptor", context.self), bulkTicket);
   return { ok: true, peer, process: toHex(hellos.dialler.process), bulkTicket };
 }
 
 /** Refuses a key that left or was removed, with the row. */
-function refuseRemoved(pipe: Pipe, row: SignedRow): HandshakeResult {
-  pipe.write(removedMessage(row));
+function refuseRemoved(pipe: Pipe, departure: Departure): HandshakeResult {
+  pipe.write(removedMessage(departure));
   return failed("it left the spanner, or was removed");
 }
 
 /** The last message to a bolt that left or was removed. */
-export function removedMessage(row: SignedRow): PeerMessage {
+export function removedMessage(departure: Departure): PeerMessage {
   const value = explainedRefusal.pack({
     refusal: { code: "REMOVED", message: "The server with this key has left the spanner, or was removed." },
-    row,
+    ...departure,
   });
   return create(PeerMessageSchema, { message: { case: "refused", value } });
 }
@@ -227,13 +227,14 @@ function sendProof(pipe: Pipe, signature: Uint8Array, bulkTicket: Uint8Array | n
   pipe.write(create(PeerMessageSchema, { message: { case: "proof", value } }));
 }
 
-/** Turns the other side's refusal into a failed handshake, and verifies the row in it. */
+/** Turns the other side's refusal into a failed handshake, and verifies the rows in it. */
 export function refused(value: Refusal, verifier: Verifier): Extract<HandshakeResult, { ok: false }> {
   try {
-    const { refusal, row } = explainedRefusal.unpack(value, { verifier });
+    const { refusal, row, grounds } = explainedRefusal.unpack(value, { verifier });
     const isForeign = refusal.code === "FOREIGN_SPANNER";
     const foreign = isForeign ? tagIn(refusal.value ?? "") : null;
-    return { ok: false, why: `${refusal.code}: ${refusal.message}`, row, foreign };
+    const shown = row && { row, ...(grounds && { grounds }) };
+    return { ok: false, why: `${refusal.code}: ${refusal.message}`, shown, foreign };
   } catch (error) {
     if (error instanceof Malformed) return failed("it refused without a reason");
     throw error;
@@ -248,5 +249,5 @@ function tagIn(value: string): string | null {
 }
 
 export function failed(why: string): Extract<HandshakeResult, { ok: false }> {
-  return { ok: false, why, row: null, foreign: null };
+  return { ok: false, why, shown: null, foreign: null };
 }

@@ -2,7 +2,7 @@
 import { redialTimes, type RedialTimes } from "../../src/core/driver/redial.ts";
 import { silenceTimes, type SilenceTimes } from "../../src/core/driver/silence.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
-import type { SignedRow } from "../../src/core/roster/row.ts";
+import type { Departure } from "../../src/core/bolt/keyring.ts";
 import { encodeFrame } from "../../src/core/wire/frames.ts";
 import type { Signer, Verifier } from "../../src/core/wire/signatures.ts";
 import { busyRefusal, strangerRefusal } from "../../src/core/wire/stream-refusals.ts";
@@ -32,7 +32,7 @@ export interface PeersEvents extends Pick<StreamEvents, "onMessage" | "onRequest
   /** `process` is the peer's process at the other end of that stream. */
   onLink(peer: BoltId, isUp: boolean, why: string, process: string): void;
   /** A peer refused us and showed the row that explains it. */
-  onShown(peer: BoltId, row: SignedRow): void;
+  onShown(peer: BoltId, departure: Departure): void;
   /** A bolt of another spanner of the same name was met at `remote`. `tag` is the tag of its genesis. */
   onForeign(tag: string, remote: string): void;
   /** Called for each failed attempt to connect, from the third in a row on. */

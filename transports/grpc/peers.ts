@@ -13,7 +13,7 @@ import type { ServerDuplexStream } from "@grpc/grpc-js";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { Micros } from "../../src/core/kernel/time.ts";
 import type { Keyring, PeerAddress } from "../../src/core/bolt/machine.ts";
-import type { SignedRow } from "../../src/core/roster/row.ts";
+import { departureOf, type Departure } from "../../src/core/bolt/keyring.ts";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
 import { Probes } from "../../src/core/driver/probes.ts";
 import { EndedStreams, hangs, unreportedFailures, waitAfterFailure } from "../../src/core/driver/redial.ts";
@@ -118,8 +118,8 @@ export class Peers {
       onMessage: (peer, frame) => options.on.onMessage(peer, frame),
       onRequest: (peer, frame, timeout, answer) => options.on.onRequest(peer, frame, timeout, answer),
       onRefused: (stream, refusal) => {
-        const { why, row, foreign } = refused(refusal, verifier);
-        this.#reportRefusal(stream.identity.peer, { ok: false, why, row, foreign }, "");
+        const { why, shown, foreign } = refused(refusal, verifier);
+        this.#reportRefusal(stream.identity.peer, { ok: false, why, shown, foreign }, "");
         return why;
       },
       onEnded: (stream, why) => this.#ended(stream, why),
@@ -147,7 +147,7 @@ export class Peers {
     this.#keyring = keyring;
     const wanted = new Map(keyring.peers.map((peer) => [peer.bolt, peer]));
     for (const slot of Array.from(this.#slots.values())) {
-      if (slot.address !== null && !wanted.has(slot.peer)) this.#unwant(slot, keyring.departed.get(slot.peer));
+      if (slot.address !== null && !wanted.has(slot.peer)) this.#unwant(slot, departureOf(slot.peer, keyring));
     }
     if (keyring.genesis === null)
       for (const { current } of Array.from(this.#slots.values())) current?.end("not in a spanner");
@@ -252,7 +252,7 @@ export class Peers {
   }
 
   /** Ends the link with a bolt that has stopped being a peer. A removed bolt is sent the row of its removal. */
-  #unwant(slot: Slot, removal: SignedRow | undefined): void {
+  #unwant(slot: Slot, removal: Departure | undefined): void {
     slot.address = null;
     this.#probes.forget(slot.peer);
     if (slot.timer !== null) clearTimeout(slot.timer);
@@ -379,8 +379,12 @@ export class Peers {
     return result.why;
   }
 
-  #reportRefusal(peer: BoltId | null, { row, foreign }: Extract<HandshakeResult, { ok: false }>, remote: string): void {
-    if (row !== null && peer !== null) this.#options.on.onShown(peer, row);
+  #reportRefusal(
+    peer: BoltId | null,
+    { shown, foreign }: Extract<HandshakeResult, { ok: false }>,
+    remote: string,
+  ): void {
+    if (shown !== null && peer !== null) this.#options.on.onShown(peer, shown);
     if (foreign !== null) this.#options.on.onForeign(foreign, remote);
   }
 

@@ -1,5 +1,7 @@
 name: a bolt is removed by a successor that it never met
-about: The removed bolt cannot tell this row from a forged one, so it takes itself for a member until it is stopped.
+about: The refusal shows it the LEAVE that names its remover. It confirms no publish, also after a restart without any peer.
+catches: removal-is-shown-without-grounds
+rules: [GS-102, GS-104]
 seed: 1
 bolts: {count: 4}
 steps:
@@ -10,3 +12,12 @@ steps:
   - {at: 50s, do: admit, bolts: b4, by: b2}
   - {at: 60s, id: out, do: remove, on: b4, bolt: b3}
   - {at: 61s, fault: stop, bolt: b1}
+  - {at: 100s, id: first, do: publish, on: b3, says: one}
+  - {at: 110s, fault: isolate, bolts: [b3], until: 160s}
+  - {at: 120s, fault: power-cut, bolt: b3, until: 125s}
+  - {at: 140s, id: second, do: publish, on: b3, says: two}
+expect:
+  - {at: 135s, expect: {bolt: b3, is: removed}}
+  - {finally: {answer: first, is: [NOT_A_MEMBER]}}
+  - {finally: {answer: second, is: [NOT_A_MEMBER]}}
+  - {finally: {bolt: b3, is: removed}}

@@ -1,5 +1,5 @@
 name: a removed bolt is restored, and admits another
-about: The new bolt lacks the row at which the removal cuts, so it cannot tell that its admission does not count.
+about: The new bolt lacks the admission at which the removal cuts. It is shown that row, and so learns that its own does not count. Then it is admitted again.
 seed: 52548
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: false, peers: {standby: b2, sync: none, journal: 2KiB}}, b2: {standalone: false}}}
 settle: 2m50s
@@ -18,3 +18,6 @@ steps:
   - {at: 2m20s, do: repair, activate: true}
   - {at: 2m35s, do: repair, activate: true}
   - {at: 2m50s, do: repair, activate: true}
+expect:
+  - {at: 2m15s, expect: {bolt: b3, is: orphaned}}
+  - {finally: {members: [b2, b3, b4]}}

@@ -1,5 +1,6 @@
 /** The coverage points of the core. `npm run generate` writes this file. */
 export const coveragePoints: readonly string[] = [
+  "a bolt believed a removal by its grounds",
   "a bolt brought its removals into another spanner",
   "a bolt got back tokens that it had forgotten",
   "a bolt got its own removals back from a peer",

@@ -5,6 +5,7 @@
  */
 import type { BoltId } from "../kernel/id.ts";
 import { required } from "../kernel/assert.ts";
+import { groundsOf } from "../roster/removal-grounds.ts";
 import type { SignedRow } from "../roster/row.ts";
 import { isLost, type Member } from "../roster/view.ts";
 import { provesLeave } from "../rooms/gone-bolts.ts";
@@ -62,6 +63,19 @@ export function changesKeyring(event: RoomEvent): boolean {
   return event.type === "phase" || event.type === "settings" || (event.type === "merged" && event.profiles.length > 0);
 }
 
+/** The row by which a bolt is out, with its grounds if it is a REMOVE. */
+export interface Departure {
+  readonly row: SignedRow;
+  readonly grounds?: readonly SignedRow[];
+}
+
+/** What the network layer shows to a bolt that left or was removed; undefined for any other. */
+export function departureOf(bolt: BoltId, keyring: Keyring): Departure | undefined {
+  const row = keyring.departed.get(bolt);
+  const grounds = row?.message.body.kind === "remove" ? keyring.grounds?.get(row.message.origin) : undefined;
+  return row && { row, ...(grounds && { grounds }) };
+}
+
 export function copyPlanOf(world: SharedWorld, source: KeyringSource): CopyPlan {
   const { peers = noPeers, retentionUs, tiny = [] } = world.config;
   const { self, links } = world;
@@ -93,12 +107,14 @@ function keyringOf(world: SharedWorld, source: KeyringSource, listens: boolean, 
       required(world.roster.get(member.standing.row), "a counting row is missing from the roster"),
     );
   }
+  const removers = new Set(view.admitted.flatMap(({ standing }) => (standing.status === "removed" ? standing.by : [])));
   return {
     self: world.self,
     genesis: listens ? view.genesis : null,
     authors: source.highWater(),
     peers: listens ? view.members.filter((member) => member.id !== world.self).map((member) => address(member)) : [],
     departed,
+    grounds: new Map([...removers].map((key) => [key, groundsOf(key, world.roster)])),
     version,
   };
 

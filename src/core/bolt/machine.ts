@@ -182,6 +182,8 @@ export interface Keyring {
   readonly peers: readonly PeerAddress[];
   /** Members that left or were removed, each with its LEAVE or REMOVE row, which is shown to bolts that lack it. */
   readonly departed: ReadonlyMap<BoltId, SignedRow>;
+  /** For each key that has signed one of these REMOVE rows, the grounds that are shown with it. */
+  readonly grounds?: ReadonlyMap<BoltId, readonly SignedRow[]>;
   /** Changes whenever a field above changes, except for the high-water marks. */
   readonly version: number;
 }

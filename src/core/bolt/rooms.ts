@@ -156,6 +156,7 @@ export class Rooms {
   constructor(states: RoomStates, contexts: ContextImages, dependencies: RoomDependencies) {
     const { world, view } = dependencies;
     this.gossip = new Gossip(states.gossip);
+    world.shownRemoval = (): ReturnType<Gossip["shownRemoval"]> => this.gossip.shownRemoval();
     this.membership = new Membership(states.membership, this.gossip);
     const claimedBy: ClaimedFleetOf = (bolt) => this.query.claimedBy(bolt);
     this.envoys = new Envoys(states.envoys, claimedBy);

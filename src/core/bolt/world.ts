@@ -90,6 +90,7 @@ export class SharedWorld implements World {
   isInStep: boolean = false;
   /** This and the following fields, up to `license`, are placeholders that `Rooms` replaces once the rooms exist. */
   fleetHead: () => FleetHead = () => ({ version: 0, root: "" });
+  shownRemoval: World["shownRemoval"] = () => undefined;
   machines: World["machines"] = noMachines;
   waits: World["waits"] = noWaits;
   restore: World["restore"] = notRestored;

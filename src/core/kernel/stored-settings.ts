@@ -47,6 +47,8 @@ export const settingNames = {
   rolloutActs: "rollout-acts",
   /** How far the last rollout has come at this bolt. */
   rolloutProgress: "rollout",
+  /** The removal of this bolt that it cannot merge, with its grounds. */
+  shownRemoval: "shown-removal",
   /** The versions that the folder stacks/ is known to contain. */
   stacksBase: "stacks-base",
   /** The enrollment tokens that this bolt has made or revoked. */

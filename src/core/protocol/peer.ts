@@ -84,7 +84,8 @@ export type PeerNotification =
   | { readonly type: "beacon"; readonly beacon: SignedBeacon }
   /** The newest known beacon of the receiver itself, sent on connecting and after a lower one has arrived from it. */
   | { readonly type: "newest"; readonly beacon: SignedBeacon }
-  | { readonly type: "row"; readonly row: SignedRow }
+  /** `grounds` come only with the removal of the receiver. */
+  | { readonly type: "row"; readonly row: SignedRow; readonly grounds?: readonly SignedRow[] }
   /** Sent by multicast only, one datagram for each part. The receiver gets it once, when all parts have arrived. */
   | { readonly type: "profile"; readonly profile: SignedProfile; readonly part: number }
   /** Whether the sender receives multicast from the receiver, which then need not send unicast. */
@@ -323,6 +324,8 @@ export type PeerReply =
   | { readonly type: "agent-tables"; readonly parts: readonly TablePart[] }
   | {
       readonly type: "refused";
+      /** Only with a REMOVE that has undone the caller's admission. */
+      readonly grounds?: readonly SignedRow[];
       readonly refusal: Refusal;
       /** The REMOVE or ADMIT row that explains the refusal, if there is one. */
       readonly row: SignedRow | null;

@@ -48,6 +48,7 @@ import type { FrozenLack, PausesView } from "../protocol/pauses.ts";
 import type { PauseRow } from "../roster/pause-rows.ts";
 import type { RestoreReport } from "../protocol/restore.ts";
 import type { MachinesView, ListedFleet } from "../protocol/machines.ts";
+import type { ShownRemoval } from "../roster/shown-removal.ts";
 
 /** Identifies a call, outgoing or incoming, until it is answered. */
 export type CallId = number;
@@ -155,6 +156,8 @@ export interface World {
   readonly config: BoltConfig;
   readonly roster: Roster;
   readonly phase: Phase;
+  /** The removal that a peer has shown to this bolt, and that the roster cannot merge. */
+  shownRemoval(): ShownRemoval | undefined;
   /** The state of service in this bolt's PROFILE. */
   readonly service: ServiceState;
   /** The revoked tokens in this bolt's PROFILE, by id. */
@@ -361,6 +364,8 @@ export type RoomEvent =
   | { readonly type: "untold"; readonly bolt: BoltId }
   /** A stream has closed while rows wait for others, which it might have brought. */
   | { readonly type: "unlinked" }
+  /** `World.shownRemoval` has changed. */
+  | { readonly type: "shown-removal" }
   /** A complete copy is kept here, and no stream to its primary is open. Repeated when either may have changed. */
   | { readonly type: "primary-away" }
   /** The set of dead bolts changed, or what is held of their fleets. */

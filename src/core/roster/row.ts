@@ -241,6 +241,9 @@ export const rowLimits = {
   commentBytes: 200,
 } as const;
 
+/** Limits of the grounds of a removal (removal-grounds.ts). With the removal itself, this much fits one frame. */
+export const groundsLimits = { rows: 64, bytes: 32_768 } as const;
+
 /** The bytes that the signature and the length prefixes add to a row or a profile in a message. */
 export const signatureBytes = 76;
 

@@ -86,10 +86,10 @@ export async function openNet({ ctx, self, verifier, log, connectionsMax }: NetO
       onMessage: (peer, bytes) => driver?.onMessage(peer, { bytes }),
       onRequest: (bolt, bytes, timeout, answer) =>
         driver?.onRequest({ type: "bolt", bolt }, { bytes }, timeout, (reply) => answer(reply.bytes())),
-      onShown: (peer, row) =>
+      onShown: (peer, departure) =>
         driver?.onMessage(
           peer,
-          packet<Frame>({ type: "notification", message: { type: "row", row }, heldMs: 0 }, encodeFrame),
+          packet<Frame>({ type: "notification", message: { type: "row", ...departure }, heldMs: 0 }, encodeFrame),
         ),
       onForeign: (tag, remote) => driver?.onForeign(tag, hostIn(remote)),
       onTrouble: (peer, why) => links.onTrouble(peer, why, performance.now()),

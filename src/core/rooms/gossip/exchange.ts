@@ -33,6 +33,7 @@ import type { SignedRow } from "../../roster/row.ts";
 import { vectorOf } from "../../roster/vector.ts";
 import type { CallOutcome } from "../context.ts";
 import { dueExchanges, ownDigest, updateNextAt, retryMissingRows, retryExchange } from "./links.ts";
+import { onRemovalShown } from "./own-removal.ts";
 import { jittered, sendsBeacons } from "./peer.ts";
 import { rowsWait } from "./serving.ts";
 import {
@@ -255,11 +256,14 @@ function offerNext(run: ExchangeRun, pages: readonly OfferPage[], next: Reconcil
  * with the refusal, such as our own removal, is stored. A peer that does not know this key is shown the rows that
  * admitted us. In every other case the exchange ends.
  */
-function onRefused(run: ExchangeRun, { refusal, row }: Extract<PeerReply, { type: "refused" }>): void {
+function onRefused(run: ExchangeRun, { refusal, row, grounds }: Extract<PeerReply, { type: "refused" }>): void {
   const { ctx, exchange } = run;
   const { step } = exchange;
   if (step.phase === "offering" && refusal.code === rowsWait.code) return offerNext(run, step.pages, step.next);
-  if (row !== null) ctx.addRows([row], [], null, run.peer);
+  if (row !== null) {
+    onRemovalShown(run.room, run.peer, row, grounds, ctx);
+    ctx.addRows([row], [], null, run.peer);
+  }
   const own =
     sendsBeacons(ctx.world) && ctx.world.self !== null ? ctx.world.roster.view().byId.get(ctx.world.self) : null;
   if (refusal.code !== "NOT_A_MEMBER" || step.phase === "presenting" || own === null || own === undefined) {

@@ -43,6 +43,8 @@ import {
   relayRows,
   pushOwn,
 } from "./hot-push.ts";
+import { onRemovalShown, reviewShownRemoval, savedRemoval } from "./own-removal.ts";
+import type { ShownRemoval } from "../../roster/shown-removal.ts";
 import { onProfileMessage } from "./new-addresses.ts";
 import { onNotRepointed, onRepoint, onRepointed } from "./repoint.ts";
 import { isIsolated, multicastWorks, peerClocksMs, reportsOf, type PeerReport } from "./report.ts";
@@ -93,7 +95,8 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
 
   /** The state before a start, from the high-water marks and settings on disk. */
   static initial(highWater: SavedState["highWater"], settings: ReadonlyMap<string, string>): GossipState {
-    return emptyGossip(highWater, settings);
+    const shownRemoval = savedRemoval(settings);
+    return { ...emptyGossip(highWater, settings), ...(shownRemoval && { shownRemoval }) };
   }
 
   #start(ctx: GossipContext): void {
@@ -132,7 +135,10 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
         if (message.beacon.message.author === ctx.world.self) onOwnBeacon(room, message.beacon, ctx);
         return;
       case "row":
-        if (from !== null) onRowShown(room, from, message.row, ctx);
+        if (from !== null) {
+          onRowShown(room, from, message.row, ctx);
+          onRemovalShown(room, from, message.row, message.grounds, ctx);
+        }
         return onRowMessage(room, message.row, via, ctx);
       case "profile":
         return onProfileMessage(room, message.profile, ctx);
@@ -160,6 +166,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
     if (this.#room.state.phase !== "running") return;
     onLink(this.#room, peer, up, ctx);
     if (!up) return;
+    reviewShownRemoval(this.#room, ctx);
     resumeQuery(this.#room, peer, ctx.world);
     onLinkWhileLeaving(this.#room, peer, ctx);
   }
@@ -224,6 +231,10 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
   /** Whether this bolt has left and keeps its streams until a peer has its LEAVE. */
   isLeavePending(): boolean {
     return this.#room.state.isLeavePending;
+  }
+
+  shownRemoval(): ShownRemoval | undefined {
+    return this.#room.state.shownRemoval;
   }
 
   /** Whether any beacon of the bolt ever came, also before a restart. */
@@ -313,6 +324,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
           pushOwn(room, row, ctx);
           sendBeaconSoon(room, ctx);
         },
+        reconciled: ({ bolt }) => reviewShownRemoval(room, ctx, bolt),
         moved: () => sendBeaconSoon(room, ctx),
         phase: announce,
         jump: announce,
@@ -333,6 +345,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
   #followRoster(ctx: GossipContext): void {
     const room = this.#room;
     const { exchanges } = room.state;
+    reviewShownRemoval(room, ctx);
     updatePeers(room, ctx);
     ownDigest(exchanges, ctx.world);
     updateSender(room, ctx);

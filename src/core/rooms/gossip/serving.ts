@@ -8,6 +8,7 @@ import type { Refusal } from "../../kernel/refusal.ts";
 import { ofMs } from "../../kernel/time.ts";
 import type { StoreFailure } from "../../protocol/durable.ts";
 import { answerFetch, answerReconcile, exchangeLimits, rowBytes, type FetchReply } from "../../roster/exchange.ts";
+import { groundsWithCut } from "../../roster/removal-grounds.ts";
 import { Roster } from "../../roster/roster.ts";
 import type { SignedRow } from "../../roster/row.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
@@ -90,7 +91,8 @@ function onNonMember(room: GossipRoom, call: CallId, from: BoltId, request: Peer
 
 /**
  * Collects the pages of a presentation. After the last page the rows are merged into a scratch copy of the roster. They
- * are stored if they give the sender a seat there; otherwise the refusal names the row that undid its admission.
+ * are stored if they give the sender a seat there; otherwise the refusal has the row that undid its admission,
+ * with its grounds.
  */
 function onPresent({ state }: GossipRoom, call: CallId, from: BoltId, request: Present, ctx: GossipContext): void {
   const { now } = ctx.world;
@@ -116,7 +118,10 @@ function onPresent({ state }: GossipRoom, call: CallId, from: BoltId, request: P
   if (isFarBehind) ctx.note({ what: "far-behind", about: from, detail: farBehind.message });
   const roster = rosterWith(news, ctx.world);
   if (isSeated(roster.view(), from)) return ctx.addRows(news, [], { type: "presented", call, from }, from);
-  refuse(call, isFarBehind ? farBehind : notAMember, undoingRow(from, roster), ctx);
+  const row = undoingRow(from, roster);
+  const grounds = row === null ? [] : groundsWithCut(row.message, roster);
+  const refusal = isFarBehind ? farBehind : notAMember;
+  ctx.respond(call, { type: "refused", refusal, row, ...(grounds.length > 0 && { grounds }) });
 }
 
 /** The rate limit on rows may have held the admission back. The sender then has to pause before it presents again. */

@@ -13,6 +13,7 @@ import type { SignedRow } from "../../roster/row.ts";
 import type { SignedBeacon } from "../../protocol/fleet.ts";
 import type { BeaconSource } from "../../protocol/status.ts";
 import type { CallId, RoomContext } from "../context.ts";
+import type { ShownRemoval } from "../../roster/shown-removal.ts";
 
 /** The time for which a silent foreign spanner is still shown. */
 export const foreignFor: Micros = ofMs(300_000);
@@ -260,6 +261,8 @@ export interface GossipState {
   farewellRow: RowId | null;
   /** The first member that has shown this bolt its own LEAVE, and when. */
   leaveShown: { readonly by: BoltId; readonly at: Micros } | null;
+  /** The removal that this bolt believes although it cannot merge it (own-removal.ts). */
+  shownRemoval?: ShownRemoval;
 }
 
 /** The continuations of this room, by operation. */

@@ -149,6 +149,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
         publish: (event) => onPublish(event, room, ctx),
         "journal-handed-on": (event) => queueLeave(event, room, ctx),
         "missing-rows": () => this.#conclude(ctx),
+        "shown-removal": () => this.#conclude(ctx),
         unlinked: () => this.#conclude(ctx),
         "orders-released": () => this.#conclude(ctx),
       },

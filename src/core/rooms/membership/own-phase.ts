@@ -11,13 +11,14 @@
  */
 import { assertNever, required } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
-import { isWithinHeads } from "../../roster/ancestry.ts";
+import { sponsorCutOff } from "../../roster/removal-grounds.ts";
 import type { Roster } from "../../roster/roster.ts";
 import type { Row, SignedRow } from "../../roster/row.ts";
 import { nameIn } from "../../roster/names.ts";
 import { isStandalone, type Member, type RosterView } from "../../roster/view.ts";
 import type { Phase, StatusReport } from "../../protocol/status.ts";
 import type { World } from "../context.ts";
+import { effectOf } from "../../roster/shown-removal.ts";
 import { whyLost } from "./lost-database.ts";
 import type { MembershipChange } from "./state.ts";
 import { hasPeers } from "../../roster/pairs.ts";
@@ -34,7 +35,15 @@ export function standingOf(world: World): OwnPhase {
   if (lost !== null) return { phase: "unadmitted", why: lost.message };
   const view = world.roster.view();
   if (!hasPeers(world)) return isStandalone(view) ? { ...standalone, phase: "member" } : standalone;
-  return world.self === null ? unadmitted : (exitByWaitingRow(world) ?? standingIn(view, world.self));
+  return world.self === null ? unadmitted : (exitBesideRoster(world) ?? standingIn(view, world.self));
+}
+
+function exitBesideRoster(world: World): OwnPhase | undefined {
+  const shown = world.shownRemoval();
+  const effect = shown === undefined ? null : effectOf(shown, world);
+  if (shown === undefined || effect === null) return exitByWaitingRow(world);
+  const { id, origin } = shown.row;
+  return effect === "orphaned" ? orphanedBy(id) : removedBy(origin, id, world.roster.view());
 }
 
 /**
@@ -67,7 +76,7 @@ function exitByWaitingRow({ self, roster, links }: World): OwnPhase | undefined 
     // were removed too, and lack the same rows. If it is not, any stream will do. For the recovery key, the oldest
     // member that it has not removed stands in as the remover.
     if (remover !== undefined && isMemberKey(view, remover) ? links.has(remover) : links.size > 0) continue;
-    return { phase: "removed", why: `Removed by ${nameIn(view, origin)} (row ${id.slice(0, 12)}).` };
+    return removedBy(origin, id, view);
   }
   return undefined;
 }
@@ -76,23 +85,12 @@ function isElder(view: RosterView, key: BoltId, { order }: Member): boolean {
   return key === view.recoveryKey || (view.byId.get(key)?.order ?? Infinity) < order;
 }
 
-/**
- * Whether the row voids this member's admission. It does if it removes the member's sponsor, or that sponsor's sponsor
- * and so on, with a cut that leaves out the row by which the removed bolt admitted the next in that chain.
- */
+/** Whether the row voids this member's admission. */
 function cutsOff({ origin, body }: Row, member: Member, roster: Roster): boolean {
   const view = roster.view();
   if (body.kind !== "remove" || !(origin === view.recoveryKey || isMemberKey(view, origin))) return false;
-  if (!body.cut.every((id) => roster.index.has(id))) return false;
-  const seen = new Set<Member>();
-  for (let admitted = member; !seen.has(admitted);) {
-    seen.add(admitted);
-    const sponsor = view.byId.get(admitted.sponsor) ?? admitted;
-    if (sponsor !== admitted && sponsor.id === body.target)
-      return isElder(view, origin, sponsor) && !isWithinHeads(admitted.admittedBy, body.cut, roster.index);
-    admitted = sponsor;
-  }
-  return false;
+  const sponsor = sponsorCutOff(body, member, [], roster);
+  return sponsor !== undefined && isElder(view, origin, sponsor);
 }
 
 /** The standing of a key by a roster. */
@@ -122,6 +120,10 @@ function orphanedBy(row: RowId | null): OwnPhase {
   return { phase: "orphaned", why: `The admission of this server no longer counts${by}; ask for a key-bound invite.` };
 }
 
+function removedBy(remover: BoltId, row: RowId, view: RosterView): OwnPhase {
+  return { phase: "removed", why: `Removed by ${nameIn(view, remover)} (row ${row.slice(0, 12)}).` };
+}
+
 function seated(view: RosterView, member: Member): OwnPhase {
   const { standing } = member;
   switch (standing.status) {
@@ -136,7 +138,7 @@ function seated(view: RosterView, member: Member): OwnPhase {
     case "left":
       return { phase: "left", why: leftText };
     case "removed":
-      return { phase: "removed", why: `Removed by ${nameIn(view, standing.by)} (row ${standing.row.slice(0, 12)}).` };
+      return removedBy(standing.by, standing.row, view);
     default:
       return assertNever(standing);
   }
@@ -167,7 +169,7 @@ export function phaseOf(standing: OwnPhase, change: MembershipChange): OwnPhase 
 export function isMember(world: World): boolean {
   const { self, roster } = world;
   const view = roster.view();
-  return self !== null && !isStandalone(view) && isMemberKey(view, self) && exitByWaitingRow(world) === undefined;
+  return self !== null && !isStandalone(view) && isMemberKey(view, self) && exitBesideRoster(world) === undefined;
 }
 
 /** Whether this server is the only member of its spanner, and may move to another one without leaving any behind. */

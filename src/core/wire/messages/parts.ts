@@ -20,7 +20,7 @@ import { decodeSigning, encodeSigning } from "../../policy/codec.ts";
 import { digestBytes, fileLimits } from "../../policy/file-source.ts";
 import type { Signing } from "../../policy/signing.ts";
 import type { FilePart, FilePartRequest } from "../../protocol/files.ts";
-import { rowLimits, type SignedRow } from "../../roster/row.ts";
+import { groundsLimits, rowLimits, type SignedRow } from "../../roster/row.ts";
 import { codec, group, only, type Codec, type MessageCodec } from "../codec.ts";
 import * as field from "../fields.ts";
 import * as wire from "../gen/parts_pb.ts";
@@ -124,20 +124,29 @@ const refusalFields: MessageCodec<Omit<Refusal, "details">, wire.Refusal> = code
     next: field.optional(refusalText),
     retryAfterS: field.optional(field.uint32),
   },
-  { row: undefined },
+  { row: undefined, grounds: [] },
 );
 const explainingRow = field.nullable(row);
+export const grounds: Codec<readonly SignedRow[] | undefined, wire.Sealed[]> = field.absentIfEmpty(
+  field.list(row, groundsLimits.rows),
+  [],
+);
 
 /** A refusal with the row that explains it, if one does. */
 export const explainedRefusal: MessageCodec<
-  { readonly refusal: Refusal; readonly row: SignedRow | null },
+  { readonly refusal: Refusal; readonly row: SignedRow | null; readonly grounds?: readonly SignedRow[] },
   wire.Refusal
 > = {
-  pack: (value) => ({ ...refusalFields.pack(value.refusal), row: explainingRow.pack(value.row) }),
-  unpack: (packed, context) => ({
-    refusal: refusalFields.unpack(packed, context),
-    row: explainingRow.unpack(packed?.row, context),
+  pack: (value) => ({
+    ...refusalFields.pack(value.refusal),
+    row: explainingRow.pack(value.row),
+    grounds: grounds.pack(value.grounds),
   }),
+  unpack: (packed, context) => {
+    const bare = { refusal: refusalFields.unpack(packed, context), row: explainingRow.unpack(packed?.row, context) };
+    const rows = grounds.unpack(packed?.grounds ?? [], context);
+    return rows === undefined ? bare : { ...bare, grounds: rows };
+  },
 };
 
 /** A refusal that is sent without a row. A row that arrives with it is checked and dropped. */

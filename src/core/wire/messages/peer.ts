@@ -177,7 +177,7 @@ const notifications: Codec<Exclude<PeerNotification, { type: "profile" }>, wire.
   hearing: only("multicast", flag),
 });
 
-/** What a `hearing` says of the disk travels beside the oneof. */
+/** What a `hearing` says of the disk, and the grounds of a `row`, travel beside the oneof. */
 export const notification: Codec<Body<Frame, "notification">, wire.Say> = {
   pack: ({ message, heldMs }) => {
     if (message.type === "profile") throw new Bug("profiles go on streams by exchange");
@@ -187,12 +187,15 @@ export const notification: Codec<Body<Frame, "notification">, wire.Say> = {
       say: notifications.pack(message),
       heldMs: durationMs.pack(heldMs),
       diskFailed: message.type === "hearing" && message.isDiskFailed === true,
+      grounds: part.grounds.pack(message.type === "row" ? message.grounds : undefined),
     };
     if (states !== undefined) say.disk = { $typeName: wire.DiskStatesSchema.typeName, states: [...states] };
     return say;
   },
-  unpack: ({ say, heldMs, diskFailed, disk }, context) => {
+  unpack: ({ say, heldMs, diskFailed, disk, grounds }, context) => {
     let message = notifications.unpack(say, context);
+    const rows = message.type === "row" ? part.grounds.unpack(grounds, context) : undefined;
+    if (message.type === "row" && rows !== undefined) message = { ...message, grounds: rows };
     if (message.type === "hearing" && diskFailed) message = { ...message, isDiskFailed: true };
     if (message.type === "hearing" && disk !== undefined)
       message = { ...message, disk: diskStates.filter((state) => disk.states.includes(state)) };
