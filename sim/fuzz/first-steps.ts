@@ -1,6 +1,7 @@
 /** The steps with which the world of a random scenario comes about: founding, admissions, enrollments and growth. */
 import type { Actors } from "./actors.ts";
-import type { EventGroup, GeneratorContext, TimedEvent } from "./event-group.ts";
+import { drawRecipe } from "./config-events.ts";
+import { momentText, type EventGroup, type EventInput, type GeneratorContext, type TimedEvent } from "./event-group.ts";
 import { inviteOf } from "./membership-events.ts";
 
 /** The founding and the admissions. A bolt that joins again in one of the `groups` gets an invite of its own. */
@@ -44,4 +45,36 @@ export function growth(actors: Actors, nowMs: number): EventGroup {
     { atMs: nowMs + 500, event: { do: "found", on: "b1" } },
     { atMs: nowMs + 1_500, event: { do: "admit", bolts: "b2", by: "b1" } },
   ];
+}
+
+/**
+ * Gives a server that grows in the `groups` a past to keep. It publishes before, may crash while it founds and while it
+ * publishes the next version, and is then asked for a version from before the founding.
+ */
+export function pastOfGrowth(groups: readonly EventGroup[], context: GeneratorContext): EventGroup[] {
+  const { random } = context;
+  const grows = groups.find(([first]) => first !== undefined && "do" in first.event && first.event.do === "grow");
+  const nowMs = grows?.[0]?.atMs;
+  if (nowMs === undefined || random.percent(40)) return [];
+  const on = "b1";
+  const at = (ms: number, event: EventInput): TimedEvent => ({ atMs: nowMs + ms, event });
+  const publish = (ms: number): TimedEvent =>
+    at(ms, { do: "publish-crates", on, ...drawRecipe({ ...context, nowMs: nowMs + ms }) });
+  const crash = (ms: number, most: number): TimedEvent =>
+    at(ms, {
+      fault: "crash-at-effect",
+      bolt: on,
+      number: random.between(0, most),
+      until: momentText(nowMs + ms + 3_000),
+    });
+  const count = random.pick([2, 3, 5, 5, 24]);
+  const versions = random.between(2, count);
+  const foundsAgain = [at(5_000, { do: "found", on }), at(6_000, { do: "admit", bolts: "b2", by: on })];
+  return [
+    Array.from({ length: count }, (_, number) => publish(500 * (number - count))),
+    random.percent(50) ? [crash(499, 15), ...foundsAgain] : [],
+    [...(random.percent(50) ? [crash(9_999, 25)] : []), publish(10_000)],
+    [at(15_000, { do: "ask-config", on, what: "diff", version: versions })],
+    [at(16_000, { do: "roll-back-by", on, versions })],
+  ].filter(({ length }) => length > 0);
 }

@@ -12,7 +12,7 @@ import { cloudDay } from "./cloud-day.ts";
 import { convergenceScenario } from "./convergence/scenario.ts";
 import { withDryRuns } from "./dry-run-events.ts";
 import { ScenarioRandom } from "./scenario-random.ts";
-import { admissions, enrollments, growth } from "./first-steps.ts";
+import { admissions, enrollments, growth, pastOfGrowth } from "./first-steps.ts";
 import { lastingFaults } from "./lasting-faults.ts";
 import { processEvents } from "./process-events.ts";
 import { momentText, type EventGenerator, type EventGroup, type GeneratorContext } from "./event-group.ts";
@@ -87,21 +87,24 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
     groups.push([{ atMs: contextAfter(groups, context).nowMs, event }]);
   const checkin = [...settings, ...plans.map(({ bolts }) => bolts)].findLast((one) => one?.checkin !== undefined);
   const checkinMs = longestMs(checkin ?? usualIntervals, "checkin");
+  const drawnSettings = [
+    ...settings,
+    ...plans.flatMap((plan) => [plan.bolts ?? [], plan.boltsFor?.(groups, checkinMs) ?? []].flat()),
+    ...drawKeep(groups, context),
+  ];
+  // This is drawn last, so it shifts no other draw.
+  const past = about === "basic" ? [] : pastOfGrowth(groups, context);
   return {
     about,
     seed,
     servers: actors.servers.length,
     members: world.members,
     shaping,
-    settings: [
-      ...settings,
-      ...plans.flatMap((plan) => [plan.bolts ?? [], plan.boltsFor?.(groups, checkinMs) ?? []].flat()),
-      ...drawKeep(groups, context),
-    ],
+    settings: [...drawnSettings, ...drawKeep(past, context)],
     runSettings: [...runSettings, ...plans.flatMap((plan) => plan.run ?? [])],
     faultsMs: [beginMs, faultsEndMs],
     activates,
-    eventGroups: about === "basic" ? groups : [...groups, ...signOutsIn(groups)],
+    eventGroups: about === "basic" ? groups : [...groups, ...past, ...signOutsIn(groups)],
   };
 }
 
@@ -114,7 +117,7 @@ function signOutsIn(groups: readonly EventGroup[]): EventGroup[] {
     );
 }
 
-/** Where many versions are published, most bolts keep more than usual. This is drawn last, so it shifts no other draw. */
+/** Where many versions are published, most bolts keep more than usual. This is drawn after the events, so it shifts none. */
 function drawKeep(groups: readonly EventGroup[], { random, actors }: GeneratorContext): BoltSettings[] {
   const publishes = groups.flat().filter(({ event }) => "do" in event && event.do.startsWith("publish"));
   if (publishes.length < 15 || random.percent(25)) return [];

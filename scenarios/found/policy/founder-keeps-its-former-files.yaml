@@ -1,5 +1,5 @@
 name: a founder keeps the files of its former versions
-about: The history of the spanner begins with the last version, which has no files.
+about: The first version of the spanner has no files, and the one from before the founding keeps its own.
 seed: 33392
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s

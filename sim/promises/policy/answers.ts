@@ -86,10 +86,9 @@ export class Answers implements Judge {
       if (odd !== undefined) fail(`${odd.isHeld ? "still holds" : "has lost"} version ${odd.version}`);
       const contents = [...kept].map((tree) => publications.contentOf(tree));
       const named = filesIn(contents);
-      // A founder keeps its former versions until the spanner has another one, to know what they had withdrawn.
+      // A freeze may name a version of a standalone server, also one that has joined.
       const former = publications.all.filter(
-        ({ answer }) =>
-          answer?.row === null && (served.tree === versions[0]?.tree || publications.mayBeFrozen(answer.tree)),
+        ({ answer }) => answer?.row === null && publications.mayBeFrozen(answer.tree),
       );
       // The further versions lie among the files themselves, and may have only some of their own.
       const sparing = [...former.map(({ tree }) => tree), ...within];

@@ -1,8 +1,13 @@
-/** P2 for `policy.keep`: a bolt can roll back to each version within it that it has served with all its files. */
+/**
+ * P2 for `policy.keep`: a bolt can roll back to each version within it that it has served with all its files. That goes
+ * for the versions of a standalone server too, after it has founded a spanner.
+ */
 import { filesOf } from "../../../src/core/policy/file-source.ts";
+import type { VersionReport } from "../../../src/core/protocol/policy.ts";
 import type { SimProcess } from "../../world/process.ts";
+import { isDryRun, outcomeOf } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
-import { keptVersions, type Publications } from "./publications.ts";
+import { keptVersions, type Publication, type Publications } from "./publications.ts";
 import { hasSteps, spareUs } from "./timeouts.ts";
 
 /** The number of versions that this server is told to keep. */
@@ -23,13 +28,14 @@ export class KeptVersions implements Judge {
 
   check(): void {
     const { processes, loop } = this.#scene.world;
-    for (const server of processes.filter((one) => keepAt(one) > keptVersions)) {
+    for (const server of processes) {
       // An earlier release drops the further versions.
       if (server.build.release !== "current") {
         this.#served.delete(server);
         continue;
       }
-      const live = server.status()?.policy;
+      const live = server.outline()?.policy;
+      if (keepAt(server) === keptVersions && live?.row !== null) continue;
       const content = live && this.#publications.contentOf(live.tree);
       if (!content || !filesOf(content).every(({ digest }) => server.disk.files.held.has(digest))) continue;
       const served = this.#served.get(server) ?? new Map<string | number, number>();
@@ -47,6 +53,7 @@ export class KeptVersions implements Judge {
       const served = this.#served.get(server);
       const listed = served && audit.ask(server, { type: "config-history" });
       if (listed?.type !== "policy-history") continue;
+      if (listed.older === 0) this.#auditPast(server, listed.versions, audit);
       for (const { row, version, isHeld } of listed.versions.slice(-keepAt(server), -keptVersions)) {
         const servedUs = served?.get(row ?? version);
         const isDue = servedUs !== undefined && !history.hasRewoundSince(servedUs, [server]);
@@ -55,6 +62,45 @@ export class KeptVersions implements Judge {
           this.#scene.fail("P2", server, `cannot roll back to version ${version}, which is within policy.keep`);
       }
     }
+  }
+
+  /** What a founder served as a standalone server is listed, and those among the last twenty can be used. */
+  #auditPast(server: SimProcess, versions: readonly VersionReport[], audit: Audit): void {
+    const scene = this.#scene;
+    const foundedUs = this.#foundedUs(server);
+    for (const [number, servedUs] of this.#served.get(server) ?? []) {
+      if (typeof number !== "number" || foundedUs === null) continue;
+      const isDue = !scene.history.hasRewoundSince(Math.min(servedUs, foundedUs), [server]);
+      if (!scene.judges("P2 a founder keeps the versions from before the founding", isDue)) continue;
+      const at = versions.findIndex(({ version }) => version === number);
+      const fail = (what: string): void =>
+        scene.fail("P2", server, `${what} version ${number} from before the founding`);
+      const fromEnd = versions.length - at;
+      const version = String(number);
+      if (at < 0) fail("does not list");
+      else if (fromEnd > keptVersions || versions[at]?.row !== null) continue;
+      else if (versions[at].isHeld !== true || this.#isGone(server, version, audit)) fail("cannot roll back to");
+      else if (
+        at > 0 &&
+        fromEnd < keptVersions &&
+        audit.ask(server, { type: "config-diff", version })?.type === "refused"
+      )
+        fail("cannot compare");
+    }
+  }
+
+  /** When a member began to found its spanner. Null if it may have given up another one, in which it had published. */
+  #foundedUs(server: SimProcess): number | null {
+    const orders = this.#scene.history.requests.filter(
+      (one) => one.to === server && !isDryRun(one.request) && outcomeOf(one) !== "refused",
+    );
+    const times = orders.filter(({ request }) => request.type === "init").map(({ sentUs }) => sentUs);
+    const [firstUs] = times;
+    if (firstUs === undefined || server.status()?.phase !== "member") return null;
+    const isBetween = ({ sent }: Publication): boolean => sent.sentUs >= firstUs && sent.sentUs <= Math.max(...times);
+    return orders.some(({ request }) => request.type === "join") || this.#publications.all.some(isBetween)
+      ? null
+      : firstUs;
   }
 
   /** Authors roll back by signing an exported version anew. */

@@ -33,6 +33,8 @@ interface Offer {
   readonly served: ServedPolicy;
   /** Differs between two spanners, and between a server that is alone and the same one with a standby. */
   spanner: string;
+  /** The version is of a standalone server, and the machine has since been served it as the first of a spanner. */
+  isCarried?: boolean;
   /** An operator has pushed a machine that had reported its refusal of this very version. */
   readonly isOrdered: boolean;
 }
@@ -209,8 +211,9 @@ export class Machines implements Judge {
   #noteStamp(envoy: SimEnvoy, by: SimProcess): void {
     const offer = this.#followed.states.get(envoy)?.applied?.offer;
     const status = offer?.served.row === null ? by.status() : null;
-    if (offer !== undefined && status !== null && (status.policy?.version ?? 0) >= offer.served.version)
-      offer.spanner = spannerOf(status);
+    if (offer === undefined || status === null || (status.policy?.version ?? 0) < offer.served.version) return;
+    offer.spanner = spannerOf(status);
+    offer.isCarried = status.policy !== null && status.policy.row !== null;
   }
 
   #judgeChange(envoy: SimEnvoy, from: Offer, to: Offer): void {
@@ -223,7 +226,8 @@ export class Machines implements Judge {
     if (from.spanner !== to.spanner) {
       if (requests.some(({ request }) => request.type === "restore-accept" && !request.dryRun)) return;
       const knownUs = this.#firstServedUs.get(envoy) ?? Infinity;
-      if (rewinds.some(({ isTold, toUs }) => isTold !== true || toUs <= knownUs || from.served.row !== null))
+      const isOfSpanner = from.served.row !== null || from.isCarried === true;
+      if (rewinds.some(({ isTold, toUs }) => isTold !== true || toUs <= knownUs || isOfSpanner))
         return this.#scene.excuse("version-of-other-spanner");
     }
     if (from.spanner !== to.spanner && to.by.build.isOldest && publications.contentOf(from.served.tree)?.plan)

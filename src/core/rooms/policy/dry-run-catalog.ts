@@ -7,7 +7,8 @@ import type { Hostname } from "../../pattern/hostname.ts";
 import { LivePolicy } from "../../policy/live.ts";
 import { policyLimits } from "../../policy/policy.ts";
 import type { CallId } from "../context.ts";
-import { acceptedOf, historyOf } from "./history.ts";
+import { historyOf } from "./history.ts";
+import { keptHistory } from "./past-versions.ts";
 import { findVersion } from "./versions.ts";
 import * as refusals from "./refusals.ts";
 import type { PolicyContext, PolicyContinuation, PolicyRoom } from "./state.ts";
@@ -35,7 +36,7 @@ export function givePublished(
   if (due.isLoading) return ctx.respond(call, { type: "wait", retryMs: 1_000, refusal: refusals.baseLoading });
   if (question.version === null) return give(call, hostname, due.policy, ctx);
   const history = historyOf(world, room.standaloneHistory);
-  const found = findVersion(acceptedOf(world, history), question.version);
+  const found = findVersion(keptHistory(room, world), question.version);
   if (!found.ok) {
     return refuse(findVersion(history, question.version).ok ? refusals.notAccepted(world.config.name) : found.refusal);
   }

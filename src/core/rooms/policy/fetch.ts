@@ -20,6 +20,7 @@ import type { CallOutcome, World } from "../context.ts";
 import { partsMaxOf } from "../old-bolts.ts";
 import { isDone, ordersOf } from "../rollout-acts.ts";
 import type { PolicyVersion } from "./history.ts";
+import { newlyPast, pastWrite, upToFounding } from "./past-versions.ts";
 import { historyWrite } from "./publish.ts";
 import { wantedTrees } from "./rivals.ts";
 import type { PolicyRoom, PolicyContext, PolicyFetch } from "./state.ts";
@@ -228,7 +229,7 @@ function isFounder({ phase, self, roster }: World): boolean {
 
 /**
  * Saves the served policy in this server's own history, so that the server can go on serving it after it has moved to
- * another spanner that has no policy (PO-14).
+ * another spanner that has no policy (PO-14). What a founder had in that history before becomes its past.
  */
 export function saveServedPolicy(room: PolicyRoom, ctx: PolicyContext): void {
   const { policy, roster, storeFailed, wallMs } = ctx.world;
@@ -237,8 +238,10 @@ export function saveServedPolicy(room: PolicyRoom, ctx: PolicyContext): void {
   // A candidate is left out, because it would be served to all machines there.
   if (published === undefined || !isDone(published, ctx.world)) return;
   const { version, tree, comment } = published;
+  const past = newlyPast(room, upToFounding(room, ctx.world), ctx.world);
+  room.pastVersions = [...room.pastVersions, ...past];
   room.standaloneHistory = [{ row: null, author: null, version, tree, comment, wallMs }];
-  ctx.store([historyWrite(room.standaloneHistory)], [], null);
+  ctx.store([historyWrite(room.standaloneHistory), ...past.map(pastWrite)], [], null);
 }
 
 /** Logs that the policy of the spanner replaces the one of this server, which no operator here ordered. */

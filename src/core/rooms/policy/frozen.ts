@@ -16,7 +16,7 @@ import type { FrozenLack } from "../../protocol/pauses.ts";
 import type { World } from "../context.ts";
 import { isDone } from "../rollout-acts.ts";
 import { missingFiles } from "./kept-files.ts";
-import { servedVersions, targetOf, versionsBeforeFounding, withdrawalsIn } from "./rollbacks.ts";
+import { recentVersions, targetOf, withdrawalsIn } from "./rollbacks.ts";
 import type { FrozenState, FrozenVersion, PolicyContext, PolicyRoom } from "./state.ts";
 
 /** Each is held whole in memory. */
@@ -64,7 +64,7 @@ export function followFreezes(room: PolicyRoom, ctx: PolicyContext): void {
 
 /** The newest finished or immediate version with this digest that no rollback has withdrawn. */
 function versionWith(room: PolicyRoom, tree: string, world: World): { named: Named | undefined; isWithdrawn: boolean } {
-  const history = [...versionsBeforeFounding(room, world), ...servedVersions(room, world)];
+  const history = recentVersions(room, world, Infinity);
   const done = history.filter((one) => one.tree === tree && isDone(one, world));
   const rowless = [...room.frozen.versions, world.rollout?.staged.base].find(
     (one) => one?.tree === tree && one.row === null,

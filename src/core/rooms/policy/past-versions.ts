@@ -1,12 +1,15 @@
 /**
  * The older versions of a standalone server. It writes no rows, and its history is one setting that every publish writes
  * anew, so that holds only the kept versions. Each version before the last 20 therefore gets a setting of its own. These
- * are only listed and named, and decide nothing about what is served.
+ * are listed and kept for rollbacks, and decide nothing about what is served.
+ *
+ * When the server founds a spanner, its live version becomes the first POLICY row, with the same number. The versions
+ * before it stay this server's past (PO-131). They all get their settings in the commit that replaces that history.
  */
 import type { Write } from "../../protocol/durable.ts";
 import type { World } from "../context.ts";
 import { isDone } from "../rollout-acts.ts";
-import { historyOf, type PolicyVersion } from "./history.ts";
+import { acceptedOf, historyOf, type PolicyVersion } from "./history.ts";
 import type { PolicyRoom } from "./state.ts";
 import { versionForm } from "../../fleet-model/stored-versions.ts";
 import { parseAs } from "../../kernel/json-form.ts";
@@ -35,10 +38,36 @@ export function pastWrite(version: PolicyVersion): Write {
 }
 
 /** Every version that an operator can list or name, oldest first. */
-export function listedHistory({ standaloneHistory, pastVersions }: PolicyRoom, world: World): readonly PolicyVersion[] {
-  const history = historyOf(world, standaloneHistory);
-  const newer = history === standaloneHistory ? after(pastVersions, history) : [];
-  return newer.length === 0 ? history : [...pastVersions, ...newer];
+export function listedHistory(room: PolicyRoom, world: World): readonly PolicyVersion[] {
+  const history = historyOf(world, room.standaloneHistory);
+  if (history !== room.standaloneHistory) return withPast(room, history, world);
+  return after(room.pastVersions, history).length === 0 ? history : allAlone(room);
+}
+
+/** The versions that count for `policy.keep`, oldest first. */
+export function keptHistory(room: PolicyRoom, world: World): readonly PolicyVersion[] {
+  return withPast(room, acceptedOf(world, historyOf(world, room.standaloneHistory)), world);
+}
+
+function withPast(room: PolicyRoom, versions: readonly PolicyVersion[], world: World): readonly PolicyVersion[] {
+  const past = upToFounding(room, world).slice(0, -1);
+  return past.length === 0 ? versions : [...past, ...versions];
+}
+
+/**
+ * This server's versions from before it founded its spanner. The last of them is the one that became the first row.
+ * Empty at any other bolt, and if there was none before that one.
+ */
+export function upToFounding(room: PolicyRoom, world: World): readonly PolicyVersion[] {
+  const [first] = world.roster.view().policies;
+  if (first?.author !== world.self || first.version === 1) return [];
+  const alone = allAlone(room);
+  const at = alone.findLastIndex(({ version, tree }) => version === first.version && tree === first.tree);
+  return at > 0 ? alone.slice(0, at + 1) : [];
+}
+
+function allAlone({ standaloneHistory, pastVersions }: PolicyRoom): readonly PolicyVersion[] {
+  return [...pastVersions, ...after(pastVersions, standaloneHistory)];
 }
 
 function after(past: readonly PolicyVersion[], versions: readonly PolicyVersion[]): readonly PolicyVersion[] {

@@ -45,7 +45,7 @@ import {
 import { saveIndex } from "./file-index.ts";
 import { PolicyCache } from "./policy-cache.ts";
 import { takeReader } from "./left-behind.ts";
-import { acceptedOf, historyOf, newestServable, type PolicyVersion } from "./history.ts";
+import { acceptedOf, historyOf, keptPolicies, newestServable, treesToHold, type PolicyVersion } from "./history.ts";
 import {
   abortRollout,
   beginPublish,
@@ -60,7 +60,7 @@ import {
   rollBack,
   savedHistory,
 } from "./publish.ts";
-import { savedPast } from "./past-versions.ts";
+import { keptHistory, savedPast } from "./past-versions.ts";
 import * as refusals from "./refusals.ts";
 import {
   publishingLimits,
@@ -87,7 +87,7 @@ import { followAuthors, initialAuthors, mayServe, resetAuthors, answerAuthors } 
 import { exportVersion, notePull, onExportLoaded } from "./export.ts";
 import { checkFiles, onPartAsked, onStandbyDue, onStandbyReply, onVerified, standbyDeadline } from "./standby-files.ts";
 import { noteForgotten, noteForgottenSince, savedBase, saveRestoredBase } from "./stacks-base.ts";
-import { passedRollback, recentVersions, serveLive, versionsBeforeFounding, withdrawnNumbers } from "./rollbacks.ts";
+import { passedRollback, servedVersions, serveLive, withdrawnNumbers } from "./rollbacks.ts";
 import { splitComment } from "../../protocol/version-comment.ts";
 import { followFreezes, frozenVersion, onFrozenLoaded, savedFrozen } from "./frozen.ts";
 import type { FrozenLack } from "../../protocol/pauses.ts";
@@ -463,7 +463,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
   }
 
   recent(world: World): readonly PolicyVersion[] {
-    return recentVersions(this.#room, world);
+    return servedVersions(this.#room, world).slice(-keptPolicies);
   }
 
   withdrawn(world: World): readonly number[] {
@@ -519,10 +519,10 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       room.held.has(tree) && !room.unservable.has(tree) && mayServe(room.authors, tree);
     const best = newestServable(accepted, isServable);
     followFreezes(room, ctx);
-    // This ends the history from before a founding, so it comes before the deleting.
     saveServedPolicy(room, ctx);
-    this.#deleteUnused(accepted, best, ctx);
-    keepFiles(room, accepted, ctx);
+    const history = keptHistory(room, ctx.world);
+    this.#deleteUnused(accepted, history, best, ctx);
+    keepFiles(room, history, ctx);
     fetchFiles(room.files, accepted, ctx);
     const isReady = (tree: string): boolean => isServable(tree) && !isAwaitingFiles(room.files, tree);
     this.#serveNewest(
@@ -568,19 +568,24 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
   }
 
   /** Archives or deletes the policies that are too old for the database; none while the history is empty. */
-  #deleteUnused(accepted: readonly PolicyVersion[], best: PolicyVersion | undefined, ctx: PolicyContext): void {
+  #deleteUnused(
+    accepted: readonly PolicyVersion[],
+    history: readonly PolicyVersion[],
+    best: PolicyVersion | undefined,
+    ctx: PolicyContext,
+  ): void {
     const room = this.#room;
     if (accepted.length === 0 || ctx.world.storeFailed !== null) return;
     const kept = new Set([
       ...wantedTrees(room, accepted, ctx.world),
+      ...treesToHold(history),
       best?.tree,
       ctx.world.policy?.digest,
       room.loading,
     ]);
     for (const { tree } of room.publishing.values()) kept.add(tree);
-    for (const { tree } of versionsBeforeFounding(room, ctx.world)) kept.add(tree);
     const unused = [...room.held.keys()].filter((tree) => !kept.has(tree));
-    const dropped = archiveUnused(room, unused, accepted, ctx);
+    const dropped = archiveUnused(room, unused, history, ctx);
     if (dropped.length === 0) return;
     for (const tree of dropped) {
       room.held.delete(tree);

@@ -39,7 +39,7 @@ import { momentOf, reportOf } from "./report.ts";
 import { orderDryRun } from "./dry-run-jobs.ts";
 import { acceptedOf, historyOf, keptPolicies, nextVersion, rollbackTarget, type PolicyVersion } from "./history.ts";
 import { validPolicy } from "./policy-cache.ts";
-import { listedHistory, newlyPast, pastWrite } from "./past-versions.ts";
+import { keptHistory, listedHistory, newlyPast, pastWrite } from "./past-versions.ts";
 import * as refusals from "./refusals.ts";
 import { askReaders, leftBehind } from "./left-behind.ts";
 import {
@@ -242,9 +242,9 @@ function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked
   const isFromFolder = request.stacks !== undefined && !dryRun;
   if (isFromFolder && !isLive) noteLacking(room, request, tree, ctx);
   const base = isFromFolder ? baseOf(room, request, policy, world) : null;
-  const displaced = displacedBy(room, acceptedOf(world, history), filesOf(policy));
+  const displaced = displacedBy(room, keptHistory(room, world), filesOf(policy));
   const pauses = world.pauses().brief();
-  const target = rollbackTarget(history, rollback?.to, tree);
+  const target = rollbackTarget(listedHistory(room, world), rollback?.to, tree);
   const { commit } = splitComment(comment);
   const difference = {
     ...report.difference,
@@ -351,7 +351,7 @@ function rolloutFields(
 ): RolloutFields {
   const waves = staging === null ? {} : { rollout: staging.preview };
   if (rollback !== undefined) {
-    const target = rollbackTarget(historyOf(world, room.standaloneHistory), rollback.to, tree);
+    const target = rollbackTarget(listedHistory(room, world), rollback.to, tree);
     const { versions, older } = versionsSince(room, target ?? { version: rollback.to, tree }, world);
     return { ...waves, withdraws: versions, ...(older > 0 && { withdrawsOlder: older }) };
   }

@@ -8,6 +8,7 @@ import type { World } from "../context.ts";
 import { mayBeServed } from "./authors.ts";
 import { serve } from "./base.ts";
 import { acceptedOf, historyOf, keptPolicies, type PolicyVersion } from "./history.ts";
+import { upToFounding } from "./past-versions.ts";
 import type { PolicyContext, PolicyRoom, Withdrawal } from "./state.ts";
 
 /** The number of the version that a rollback went back to. Older software wrote it only into the comment. */
@@ -35,12 +36,6 @@ export function withdrawalsIn(versions: readonly PolicyVersion[]): Withdrawal[] 
   return withdrawals.reverse().filter(({ version, rollback }) => version.tree !== rollback.tree);
 }
 
-/** The history from before this bolt founded its spanner; empty once it has served another policy than the first. */
-export function versionsBeforeFounding({ standaloneHistory }: PolicyRoom, world: World): readonly PolicyVersion[] {
-  const [first] = world.roster.view().policies;
-  return first?.author === world.self && first.tree === standaloneHistory.at(-1)?.tree ? standaloneHistory : [];
-}
-
 /**
  * The live version and the earlier ones that could be served in their time. Unlike `countingVersions`, this keeps
  * signed versions that a newer release has superseded.
@@ -51,17 +46,25 @@ export function servedVersions(
   history: readonly PolicyVersion[] = historyOf(world, room.standaloneHistory),
 ): readonly PolicyVersion[] {
   const accepted = acceptedOf(world, history);
-  const whole = accepted.filter(
-    ({ tree }) => !room.unservable.has(tree) && (room.authors.versions.get(tree)?.missing ?? 0) === 0,
-  );
+  const whole = accepted.filter((one) => isWhole(room, one));
   return whole.slice(0, whole.findLastIndex((one) => mayBeServed(room, accepted, one)) + 1);
 }
 
-/** The newest served versions, by default as far back as their bytes are in the database. */
+function isWhole({ unservable, authors }: PolicyRoom, { tree }: PolicyVersion): boolean {
+  return !unservable.has(tree) && (authors.versions.get(tree)?.missing ?? 0) === 0;
+}
+
+/** The newest served versions, also from before a founding, by default as far back as their bytes are in the database. */
 export function recentVersions(room: PolicyRoom, world: World, count: number = keptPolicies): readonly PolicyVersion[] {
   const served = servedVersions(room, world);
-  const earlier = versionsBeforeFounding(room, world);
-  return (earlier.length > 1 ? [...earlier, ...served.slice(1)] : served).slice(-count);
+  const alone = upToFounding(room, world);
+  const carried = alone.at(-1);
+  if (carried === undefined) return served.slice(-count);
+  // The first row does not say that its version was a rollback, nor when the journal has the order for it.
+  const { version, wallMs, rollback } = carried;
+  const origin = { author: null, wallMs, ...(rollback && { rollback }) };
+  const marked = served.map((one, at) => (at === 0 && one.version === version ? { ...one, ...origin } : one));
+  return [...alone.slice(0, -1).filter((one) => isWhole(room, one)), ...marked].slice(-count);
 }
 
 /** The numbers of the withdrawn versions. Each reply with a catalog needs them, so only the newest are searched. */

@@ -18,7 +18,7 @@ import { fileProgress, whyUnavailable } from "./file-progress.ts";
 import { missingFiles } from "./kept-files.ts";
 import { mayBeServed, signatureReport } from "./authors.ts";
 import { rivalsOf } from "./rivals.ts";
-import { recentVersions, servedVersions, targetOf, withdrawalsIn } from "./rollbacks.ts";
+import { recentVersions, targetOf, withdrawalsIn } from "./rollbacks.ts";
 import { splitComment } from "../../protocol/version-comment.ts";
 import { keepLimits, keepOf } from "../../protocol/kept-versions.ts";
 import { archived, wasNeverServed } from "./archive.ts";
@@ -170,7 +170,7 @@ export function versionsSince(
   base: Pick<PolicyVersion, "version" | "tree"> | null,
   world: World,
 ): { readonly versions: ListedVersion[]; readonly older: number } {
-  const served = servedVersions(room, world);
+  const served = recentVersions(room, world, Infinity);
   const at = served.findLastIndex(({ version, tree }) => version === base?.version && tree === base.tree);
   // A rollback among these may name an earlier version that shares its number with one of them.
   const withdrawn = new Set(

@@ -123,7 +123,7 @@ async function invitePeer(session: Session, options: PeerInviteOptions): Promise
   });
 }
 
-const pairingLoses = "earlier versions of the policy are discarded, and existing enrollment tokens become invalid";
+const pairingLoses = "existing enrollment tokens become invalid";
 
 /** Founds the pair. That cannot be undone, so it first checks the invite and the files, and says what is lost. */
 async function beginPair(session: Session, options: PeerInviteOptions): Promise<void> {
@@ -138,11 +138,11 @@ async function beginPair(session: Session, options: PeerInviteOptions): Promise<
   });
   if (!dryRun) {
     for (const file of files) openSecretOutput(file, session.host).discard();
-    const effect = `Enrolled machines and the live policy are kept, but ${pairingLoses}.`;
+    const effect = `Enrolled machines and the versions of the policy are kept, but ${pairingLoses}.`;
     // Scripts run this command without --yes, so only a terminal is asked.
     if (session.host.canConfirm && session.options.yes !== true) {
       session.complain(effect);
-      await session.confirm("Discard them, and begin the pair?", dryRun);
+      await session.confirm("End those tokens, and begin the pair?", dryRun);
     } else session.note(effect);
   }
   const { key } = await foundSpanner(session, options);

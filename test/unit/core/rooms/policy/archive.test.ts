@@ -202,3 +202,23 @@ test("the oldest policies make way when the index is full", () => {
     );
   expect(index.policies).toEqual([{ tree: "b" }, { tree: "c" }]);
 });
+
+test("PO-131 a founder keeps its versions, in the database and in the archive, until later ones push them out", () => {
+  const { bolt } = standalone(25, 30);
+  bolt.config = { ...bolt.config, mode: "spanner" };
+  bolt.restart();
+  bolt.execute({ type: "init", dryRun: false });
+  expect(keptAt(bolt)).toEqual(range(6, 30));
+  for (const version of range(31, 33)) bolt.execute(requestOf(bolt, version));
+  bolt.restart();
+  expect(versionsAt(bolt).map(({ version }) => version)).toEqual(range(1, 33));
+  expect(keptAt(bolt)).toEqual(range(9, 33));
+  expect(bolt.status().policy?.version).toBe(33);
+  expect(bolt.execute({ type: "config-diff", version: "30" })).toMatchObject({ before: 29 });
+  expect(rollBack(bolt, 8)).toMatchObject(gone);
+  const withdraws = range(10, 33).map((version) => ({ version }));
+  expect(rollBack(bolt, 9)).toMatchObject({ type: "published", version: 34, withdraws });
+  for (const version of range(35, 60)) bolt.execute(requestOf(bolt, version));
+  expect(keptAt(bolt)).toEqual(range(36, 60));
+  expect(bolt.disk.files.held.has(fileOf(29).source.digest)).toBe(false);
+});

@@ -189,6 +189,9 @@ test("PO-30 a rollback holds in the spanner that its server founds", () => {
   bolt.restart();
   bolt.execute({ type: "init", dryRun: false });
   expect(publish(bolt, saying("bad", "edited"))).toBe(byAnn);
+  expect(publish(bolt, saying("good", "edited"))).toBe("published");
+  bolt.restart();
+  expect(publish(bolt, saying("bad", "edited"))).toBe(byAnn);
 });
 
 test("PO-30 a rollback at another bolt names its person while that answers, and a corrected folder passes", () => {
