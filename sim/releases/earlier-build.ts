@@ -52,6 +52,9 @@ function adapt(release: EarlierName, script: Script): EarlierRelease {
   // Releases before 0.3.0 have this method under another name.
   const checkInputs: unknown = Reflect.get(script.Bolt.prototype, "checkFacts");
   if (checkInputs !== undefined) Object.assign(script.Bolt.prototype, { checkInputs });
+  // The checks of releases up to 0.4.0 ask for no preview.
+  if (!("previewOfPresent" in script.Bolt.prototype))
+    Object.assign(script.Bolt.prototype, { previewOfPresent: () => undefined });
   const build: EarlierRelease["build"] = {
     release,
     isOldest: release === oldestRelease,

@@ -25,12 +25,11 @@ export interface Run {
 
 export type Answers = (verb: VerbName, input: unknown) => AnswerJson | Promise<AnswerJson>;
 
+/** The preview of a change of servers is empty and not among `asked`, unless `hasPreview` leaves it to the answers. */
+type Changes = Partial<CliHost> & { readonly hasPreview?: true };
+
 /** Runs one command line; the words are split at blanks. Logged in to https://bolt.test:8443 unless told otherwise. */
-export async function run(
-  line: string,
-  answers: Answers = () => nothing,
-  changes: Partial<CliHost> = {},
-): Promise<Run> {
+export async function run(line: string, answers: Answers = () => nothing, changes: Changes = {}): Promise<Run> {
   const asked: { verb: VerbName; input: unknown }[] = [];
   const targets: Target[] = [];
   let out = "";
@@ -49,6 +48,7 @@ export async function run(
     connect: (target) => {
       targets.push(target);
       return async (verb, input) => {
+        if (verb === "preview" && changes.hasPreview !== true) return { answer: "preview", warnings: [] };
         asked.push({ verb, input });
         return answers(verb, input);
       };
@@ -171,7 +171,7 @@ export function inviteReport(changes: Partial<InviteReport> = {}): InviteReport 
 }
 
 /** As `run`, by somebody who is logged in to the server that is asked. Call inside a test. */
-export function runAt(line: string, answers?: Answers, changes: Partial<CliHost> = {}): Promise<Run> {
+export function runAt(line: string, answers?: Answers, changes: Changes = {}): Promise<Run> {
   const homeFolder = tempFolder();
   const server = "https://bolt.test:8443";
   const path = loginPath({ environment: {}, homeFolder }, server);

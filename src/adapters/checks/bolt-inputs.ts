@@ -17,6 +17,7 @@ export function boltInputs(bolt: Bolt, store: TimedStore): CheckInputs {
     policyLines: bolt.policy?.policy.lines,
     offline: bolt.served.lastOffline(offlineNamed),
     enrollmentTokens: bolt.lastingTokens(),
+    preview: bolt.previewOfPresent(),
     commitWaitMs: store.waitMs(),
   });
 }

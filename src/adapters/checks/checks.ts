@@ -35,6 +35,8 @@ import { tokenFindings, type TokenInputs } from "./token-checks.ts";
 import { ephemeralFindings } from "./ephemeral-checks.ts";
 import type { EphemeralReport } from "../../core/protocol/ephemeral.ts";
 import { enrollmentFindings } from "./enrollment-checks.ts";
+import { previewFindings } from "./preview-checks.ts";
+import type { ChangePreview } from "../../core/protocol/server-changes.ts";
 import { failedMachineFindings } from "./failed-machine-checks.ts";
 
 /** Inputs that a status does not contain. A check whose inputs are missing reports less, or nothing. */
@@ -45,6 +47,7 @@ export interface CheckInputs extends PairInputs, LintInputs, DiskCheckInputs, Fl
   readonly brokenJournals?: readonly string[];
   readonly backups?: BackupState;
   readonly ephemeral?: EphemeralReport | null;
+  readonly preview?: ChangePreview;
 }
 
 export function findingsOf(status: StatusJson): readonly Finding[] {
@@ -86,6 +89,7 @@ export function runChecks(status: StatusJson, inputs: CheckInputs): Finding[] {
     ...coverageFindings(status, inputs.versions),
     ...backupFindings(inputs.backups),
     ...tokenFindings(inputs, inputs.time?.nowMs),
+    ...previewFindings(inputs.preview),
   ];
 }
 

@@ -255,6 +255,10 @@ export class Bolt implements StateMachine<BoltImage> {
     return this.#rooms.envoys.lastingTokens(this.#world);
   }
 
+  previewOfPresent(): ReturnType<Rooms["status"]["previewOfPresent"]> {
+    return this.#rooms.status.previewOfPresent(this.#world);
+  }
+
   counters(): Counters {
     return this.#rooms.envoys.counters();
   }

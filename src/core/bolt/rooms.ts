@@ -204,7 +204,12 @@ export class Rooms {
     const license = new Licensing(states.license, peers, this.query, this.envoys.rows);
     this.license = license;
     world.license = { report: () => license.report(world), refusal: (freed) => license.refusal(freed, world) };
-    this.status = new Status(view);
+    this.status = new Status(view, {
+      moving: rows.moving(world),
+      lastHeardMs: (envoy) => this.envoys.lastHeardMs(envoy, world),
+      usableTokens: (isWanted) => this.envoys.usableTokens(world, isWanted),
+      versions: () => this.policy.versions(world),
+    });
     this.journal = new Journal(states.journal, () => dependencies.journal.head());
     this.restore = new Restore(states.restore, {
       beaconOf: (bolt) => this.gossip.newestOf(bolt),

@@ -23,11 +23,13 @@ import type { RemovalsUndone, UndoRemovals } from "./removals.ts";
 import type { PauseAnswer, PauseRequest } from "./pauses.ts";
 import type { AcceptRestore, RestoreAccepted } from "./restore.ts";
 import type { Banned, BanRequest } from "./ephemeral.ts";
+import type { PreviewAnswer, PreviewRequest } from "./server-changes.ts";
 
 export type AdminRequest =
   | MembershipRequest
   | RecoveryRequest
   | StatusRequest
+  | PreviewRequest
   | PolicyRequest
   | RolloutRequest
   | PauseRequest
@@ -48,6 +50,7 @@ export type AdminAnswer =
   | MembershipAnswer
   | RecoveryAnswer
   | StatusAnswer
+  | PreviewAnswer
   | PolicyAnswer
   | RolloutAnswer
   | PauseAnswer

@@ -14,6 +14,15 @@ export interface IssuedEnrollmentToken {
   readonly madeMs: number;
   readonly expiresMs: number;
   readonly isRevoked: boolean;
+  /** The short keys of the bolts whose addresses it has. Absent if that is not known, as for tokens of 0.4.0. */
+  readonly bolts?: readonly string[] | undefined;
+}
+
+/** With whole keys, a page of tokens would not fit a message. */
+export const shortKeyBytes = 4;
+
+export function shortKeyOf(bolt: BoltId): string {
+  return bolt.slice(0, 2 * shortKeyBytes);
 }
 
 /** A token with its issuer. */
@@ -188,6 +197,8 @@ export type EnrollmentTokenAnswer =
 export const enrollmentTokenLimits = {
   /** The range of lifetimes that a token may have. */
   lifetime: { min: "1m", max: "365d" },
+  /** Bolts in a token: enough that one is reachable, few enough to copy the token by hand. */
+  bolts: 3,
   /** Unexpired tokens of one bolt. */
   open: 1_000,
   /** Tokens in one answer of a bolt. */

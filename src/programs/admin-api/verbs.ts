@@ -20,6 +20,7 @@ import { licenseVerbs } from "./verbs/license.ts";
 import { memberVerbs } from "./verbs/members.ts";
 import { placementVerbs } from "./verbs/placement.ts";
 import { policyVerbs } from "./verbs/policy.ts";
+import { previewVerbs } from "./verbs/preview.ts";
 import { pushVerbs } from "./verbs/push.ts";
 import { recoveryVerbs } from "./verbs/recovery.ts";
 import { refusedSchema, type RefusedJson } from "./verbs/refusal.ts";
@@ -33,6 +34,7 @@ import { upgradeVerbs } from "./verbs/upgrades.ts";
 const declared = {
   ...statusVerbs,
   ...memberVerbs,
+  ...previewVerbs,
   ...recoveryVerbs,
   ...standbyVerbs,
   ...databaseVerbs,

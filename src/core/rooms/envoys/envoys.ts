@@ -13,7 +13,8 @@ import { extended } from "../../kernel/collections.ts";
 import { NextDeadline, type Deadline, type Micros } from "../../kernel/time.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import type { Counters } from "../../protocol/fleet.ts";
-import type { GroupReport, IssuedEnrollmentToken } from "../../protocol/enrollment-tokens.ts";
+import type { GroupReport, IssuedEnrollmentToken, TokenNote } from "../../protocol/enrollment-tokens.ts";
+import type { UsableToken } from "../../protocol/server-changes.ts";
 import { followKeepers, tellNewToken, tellTokens } from "./enrollment/kept-tokens.ts";
 import type { CallId, Ahead, WaitsView, World } from "../context.ts";
 import { aheadOf, hasUntold, tellHeldVersions } from "./check-in/ahead.ts";
@@ -25,11 +26,11 @@ import { onRunFailed, onRunStored, takeReport } from "./check-in/reported-runs.t
 import { beginRemembering, onFleetRemembered, rememberFleet, tellRemoved } from "./records/forgotten-fleet.ts";
 import { askCopies } from "./standby/copy-lookup.ts";
 import { applyDrain, continueDrain } from "./moves/drain.ts";
-import { endpointsOf } from "./check-in/endpoints.ts";
 import * as tokens from "./enrollment/enrollment-tokens.ts";
 import { enrollAgent, enrolledReply } from "./enrollment/enrollment.ts";
 import { groupReports } from "./enrollment/group-tokens.ts";
 import { lastingTokens } from "./enrollment/lasting-tokens.ts";
+import { usableTokens } from "./enrollment/usable-tokens.ts";
 import { markFallbackStale, onFallbackSigned } from "./check-in/fallback-list.ts";
 import * as handOver from "./moves/hand-over.ts";
 import { copyHandlers, copiesQuestionFor, replyHandlers, requestHandlers } from "./handlers.ts";
@@ -134,6 +135,15 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     return lastingTokens(this.#room, world);
   }
 
+  usableTokens(world: World, isWanted: (token: TokenNote) => boolean): UsableToken[] {
+    return usableTokens(this.#room, world, isWanted);
+  }
+
+  /** When an envoy that is on record here was last heard; 0 if that is not known. */
+  lastHeardMs(envoy: EnvoyId, { now, wallMs }: World): number {
+    return (this.#room.served.presenceOf(envoy, now, wallMs) ?? this.#room.absent.heard.get(envoy))?.seenMs ?? 0;
+  }
+
   groupReports(world: World): GroupReport[] {
     return groupReports(this.#room, world);
   }
@@ -227,7 +237,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     const followRoster = (): void => {
       followFence(room, ctx);
       followTakeovers(room, ctx.world);
-      markFallbackStale(room);
+      markFallbackStale(room, ctx);
       followPairs(room, ctx.world);
       followSpanner(room, ctx);
       followKeepers(room, ctx);
@@ -319,10 +329,9 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
         run: (stored) => onRunStored(room, stored, ctx),
         "fetched-runs": ({ envoy }) => onFetchEnded(room, envoy, true, ctx),
         "push-stored": ({ job, envoys }) => pushes.onPushStored(room, job, envoys, ctx),
-        "enrollment-token": ({ call, id }, [item]) => {
+        "enrollment-token": ({ call, id, endpoints }, [item]) => {
           tellNewToken(room, id, ctx);
           const token = item?.type === "enrollment-token" ? item.token : null;
-          const endpoints = endpointsOf(ctx.world, tokens.tokenEndpoints);
           ctx.respond(call, {
             type: "token-created",
             token,

@@ -7,7 +7,7 @@ import type { AgentReply } from "../../fleet-model/agent.ts";
 import type { EnvoyRecord } from "../../fleet-model/record.ts";
 import type { CheckInDetails } from "../../fleet-model/rollout.ts";
 import type { Health, Run } from "../../fleet-model/run.ts";
-import type { SignedAssignment, SignedFallback } from "../../fleet-model/statement.ts";
+import type { BoltEndpoint, SignedAssignment, SignedFallback } from "../../fleet-model/statement.ts";
 import type { BoltId, EnvoyId, RowId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { after, ofMs, type Micros } from "../../kernel/time.ts";
@@ -146,7 +146,12 @@ export interface Rename extends EnrollmentRequest {
 export interface EnvoysContinuations {
   readonly store:
     | { readonly type: "write"; readonly record: EnvoyRecord; readonly answer: PendingAnswer }
-    | { readonly type: "enrollment-token"; readonly call: CallId; readonly id: string }
+    | {
+        readonly type: "enrollment-token";
+        readonly call: CallId;
+        readonly id: string;
+        readonly endpoints: readonly BoltEndpoint[];
+      }
     | {
         readonly type: "revoked";
         readonly caller: OperatorCaller;

@@ -1,5 +1,5 @@
 /**
- * The status room: read-only reports about the bolt, its spanner, routes and evidence, and the fan-outs of
+ * The status room: read-only reports about the bolt, its spanner, routes, evidence and changes, and the fan-outs of
  * `--all-views` and `--verify`. Only this room reads the reports of the others.
  */
 import { extended } from "../../kernel/collections.ts";
@@ -17,10 +17,14 @@ import type { Room, Handlers } from "../room.ts";
 import { peerViewOf, askForViews, onViews, verifyAnswer, type ViewsContinuations } from "./all-views.ts";
 import { pinReports, routeReport, undoneReports } from "./reports.ts";
 import { duplicateLimits } from "../../protocol/duplicates.ts";
+import { followedBy } from "../../kernel/slices.ts";
+import type { ChangePreview, PreviewRequest } from "../../protocol/server-changes.ts";
+import { previewOf, previewOfPresent, type PreviewSources } from "./preview/preview.ts";
 import type { OwnPhase } from "../membership/own-phase.ts";
 
 interface StatusContinuations extends ViewsContinuations {
   readonly load: { readonly type: "evidence"; readonly call: CallId };
+  readonly compute: { readonly type: "preview"; readonly call: CallId; readonly preview: ChangePreview };
 }
 
 /** The part of gossip that this room reads. */
@@ -53,9 +57,15 @@ const gossipPhases: ReadonlySet<Phase> = new Set(["member", "leaving", "orphaned
 
 export class Status implements Pick<Room<StatusContinuations, never>, "handlers"> {
   readonly #view: () => StatusReport;
+  readonly #sources: PreviewSources;
 
-  constructor(view: () => StatusReport) {
+  constructor(view: () => StatusReport, sources: PreviewSources) {
     this.#view = view;
+    this.#sources = sources;
+  }
+
+  previewOfPresent(world: World): ChangePreview {
+    return previewOfPresent(world, this.#sources);
   }
 
   /** The status report, which all other reports are derived from. */
@@ -116,6 +126,7 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
         "route-explain": ({ hostname }, call) => ctx.respond(call, answerOf(routeReport(world, hostname))),
         pins: (_, call) => ctx.respond(call, { type: "pins", pins: pinReports(world) }),
         evidence: (request, call) => this.#evidence(call, request, ctx),
+        preview: (request, call) => this.#preview(call, request, ctx),
         "all-views": ({ type }, call) => askForViews(call, type, this.#view(), ctx),
         verify: ({ type }, call) => askForViews(call, type, this.#view(), ctx),
         "config-status": ({ type }, call) => askForViews(call, type, this.#view(), ctx),
@@ -125,6 +136,7 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
         views: (question, call, replies) => onViews(call, question, replies, ctx),
         rows: ({ views }, call, replies) => ctx.respond(call, verifyAnswer(views, replies, world)),
       },
+      computed: { preview: ({ call, preview }) => ctx.respond(call, { type: "preview", preview }) },
       loaded: {
         evidence: ({ call }, page) =>
           ctx.respond(call, { type: "evidence", evidence: page.type === "evidence" ? page.evidence : [] }),
@@ -135,6 +147,12 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
   #bolt(text: string, world: World): Outcome<AdminAnswer> {
     const found = findBolt(world.roster.view(), text);
     return found.ok ? done({ type: "bolt", status: this.#view(), bolt: found.value.id }) : found;
+  }
+
+  #preview(call: CallId, request: PreviewRequest, ctx: RoomContext<StatusContinuations>): void {
+    const work = previewOf(request, ctx.world, this.#sources);
+    if (work.ok) ctx.compute(followedBy(work.value, (preview) => ({ type: "preview", call, preview }) as const));
+    else ctx.refuse(call, work.refusal);
   }
 
   #evidence(

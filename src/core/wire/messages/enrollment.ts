@@ -1,8 +1,25 @@
 /** The messages about enrolling envoys and about enrollment tokens, which the .proto files call `voucher`. */
 import { statementLimits } from "../../fleet-model/statement.ts";
-import { enrollmentTokenLimits, type IssuedEnrollmentToken, type TokenNote } from "../../protocol/enrollment-tokens.ts";
+import {
+  enrollmentTokenLimits,
+  shortKeyBytes,
+  type IssuedEnrollmentToken,
+  type TokenNote,
+} from "../../protocol/enrollment-tokens.ts";
 import { codec, named, group, type Codec } from "../codec.ts";
-import { checked, moment, count, flag, hex, list, nullable, text, trueOrAbsent, uint32 } from "../fields.ts";
+import {
+  absentIfEmpty,
+  checked,
+  moment,
+  count,
+  flag,
+  hex,
+  list,
+  nullable,
+  text,
+  trueOrAbsent,
+  uint32,
+} from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import { refusalCode, boltId, enrollmentToken, envoyId, hostname, placement } from "./parts.ts";
 import { idPrefix, type Reply, type Request } from "./peer-parts.ts";
@@ -64,6 +81,7 @@ export const newcomers: Codec<Request<"newcomers">, wire.Newcomers> = codec(wire
 });
 
 const tokenId = hex(32);
+const tokenBolts = absentIfEmpty(list(hex(shortKeyBytes), enrollmentTokenLimits.bolts), []);
 
 const issuedToken: Codec<IssuedEnrollmentToken, wire.IssuedVoucher> = codec(wire.IssuedVoucherSchema, {
   id: tokenId,
@@ -72,6 +90,7 @@ const issuedToken: Codec<IssuedEnrollmentToken, wire.IssuedVoucher> = codec(wire
   madeMs: count,
   expiresMs: count,
   isRevoked: named("revoked", flag),
+  bolts: tokenBolts,
 });
 
 export const tokensReply: Codec<Reply<"enrollment-tokens">, wire.VouchersReply> = codec(wire.VouchersReplySchema, {
@@ -89,6 +108,7 @@ const note: Codec<TokenNote, wire.VoucherNote> = codec(wire.VoucherNoteSchema, {
   asOfMs: count,
   heir: nullable(boltId),
   spent: uint32,
+  bolts: tokenBolts,
 });
 
 export const noteTokens: Codec<Request<"note-tokens">, wire.NoteVouchers> = codec(wire.NoteVouchersSchema, {

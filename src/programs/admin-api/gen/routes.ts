@@ -16,6 +16,7 @@ export const routes = {
   "consent": {"method":"POST","path":"/spanner/consent","role":"owner","answers":["consent"],"onlyReads":false},
   "remove": {"method":"POST","path":"/spanner/bolts/{bolt}/remove","role":"owner","answers":["removed"],"onlyReads":false},
   "repoint": {"method":"POST","path":"/spanner/bolts/{bolt}/repoint","role":"owner","answers":["repointed"],"onlyReads":false},
+  "preview": {"method":"GET","path":"/spanner/preview","role":"viewer","answers":["preview"],"onlyReads":true},
   "recovery-show": {"method":"GET","path":"/spanner/recovery","role":"viewer","answers":["recovery"],"onlyReads":true},
   "recovery-replace": {"method":"POST","path":"/spanner/recovery","role":"owner","answers":["recovery-replaced"],"onlyReads":false},
   "remove-draft": {"method":"POST","path":"/spanner/bolts/{bolt}/remove/draft","role":"owner","answers":["removal-draft","removed"],"onlyReads":false},

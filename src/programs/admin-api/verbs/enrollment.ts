@@ -143,7 +143,12 @@ export const enrollmentVerbs = {
     }),
     request: () => ({ type: "token-list" }),
     from: "token-list",
-    json: ({ tokens, more, missing, copies }) => ({ vouchers: tokens, more, missing, copies }),
+    json: ({ tokens, more, missing, copies }) => ({
+      vouchers: tokens.map(({ bolts: _bolts, ...token }) => token),
+      more,
+      missing,
+      copies,
+    }),
   }),
   "token-revoke": verb({
     route: "POST /envoys/tokens/{token}/revoke",

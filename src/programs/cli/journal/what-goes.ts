@@ -4,7 +4,6 @@ import { copyNotes } from "../../../adapters/wording/journal-text.ts";
 import { stoppedMachinesText } from "../../../adapters/wording/token-text.ts";
 import { quoted } from "../../../core/kernel/text.ts";
 import { wallText } from "../../../core/kernel/time.ts";
-import { cancelledTokenLines, endingTokenLines } from "../members/ending-tokens.ts";
 import { refusalIn, type Session } from "../session.ts";
 
 const withoutHeir =
@@ -24,14 +23,10 @@ async function whatRemovalTakes(session: Session, bolt: string): Promise<string>
   return `That server's journal and enrollment tokens would be preserved in ${kept}.`;
 }
 
-async function noteHarmToGroups(session: Session, bolt: string): Promise<void> {
-  for (const line of [...(await endingTokenLines(session, bolt)), stoppedMachinesText]) session.note(line);
-}
-
 /** `key` names the bolt's key at the beginning of a sentence. */
 export async function confirmRemoval(session: Session, bolt: string, key: string): Promise<void> {
   if (session.options.yes === true) return;
-  if (session.host.canConfirm) await noteHarmToGroups(session, bolt);
+  if (session.host.canConfirm) session.note(stoppedMachinesText);
   const takes = session.host.canConfirm ? await whatRemovalTakes(session, bolt) : "";
   await session.confirm(`Remove ${bolt} for good? ${key} can never come back. ${takes}`, false);
 }
@@ -63,11 +58,8 @@ export function noteHandedOn(session: Session, keepers: readonly string[] = []):
 
 /** After a removal: what is left of that bolt's journal and tokens. A question that fails here fails no removal. */
 export async function noteWhatIsLeft(session: Session, bolt: string, isDryRun: boolean): Promise<void> {
-  if (isDryRun) {
-    session.note(await whatRemovalTakes(session, bolt));
-    return noteHarmToGroups(session, bolt);
-  }
   session.note(stoppedMachinesText);
+  if (isDryRun) return session.note(await whatRemovalTakes(session, bolt));
   try {
     for (const note of copyNotes(await session.ask("audit-log", { bolt, limit: 1 }))) session.note(note);
     const list = await session.ask("token-list", {});
@@ -79,7 +71,6 @@ export async function noteWhatIsLeft(session: Session, bolt: string, isDryRun: b
         `The removal cancelled ${countText(cancelled, "enrollment token")} created on that server. ` +
           "For details, run vigocli envoys token list",
       );
-    for (const line of cancelledTokenLines(list, bolt)) session.note(line);
     if (good === 0) return;
     const next = "If the removed server was stolen, revoke them. To list them, run vigocli envoys token list";
     session.note(

@@ -42,6 +42,7 @@ import type { InviteJson } from "../../admin-api/verbs/members.ts";
 import { confirmRemoval, noteWhatIsLeft } from "../journal/what-goes.ts";
 import { explainSkippedRestart, overlapAdvice } from "./prepare.ts";
 import { askPreview, requireFullIds, reviewCut } from "./cut-preview.ts";
+import { Preview, type Warned } from "./preview.ts";
 import { joinAgain } from "./join-again.ts";
 import { momentOf } from "../option-values.ts";
 import { addBoltPush } from "../runs/push-commands.ts";
@@ -56,8 +57,10 @@ export interface Outputs {
   readonly "spanner bolt list": readonly BoltJson[];
   readonly "spanner bolt show": BoltJson;
   readonly "spanner bolt invite": Mutation<"invite", "invite" | "bundle" | "code">;
-  readonly "spanner bolt join": Mutation<"join", "bolt" | "sponsor" | "admit">;
-  readonly "spanner bolt remove": Answer<"remove"> & DryRunFields & { readonly undoneRemovals?: UndoneRemovals };
+  readonly "spanner bolt join": Mutation<"join", "bolt" | "sponsor" | "admit"> & Warned;
+  readonly "spanner bolt remove": Answer<"remove"> &
+    DryRunFields &
+    Warned & { readonly undoneRemovals?: UndoneRemovals };
   readonly "spanner bolt repoint": Mutation<"repoint", "bolt" | "address">;
 }
 
@@ -243,24 +246,33 @@ export function withJoinOptions(command: Command): Command {
 const joinTimeoutMs = 30 * 60_000;
 const progressEveryMs = 2_000;
 
+type Joined = Answer<"join"> & Warned;
+
 /** Reads the invite, and returns a function that sends the join. `words` is the command's name, for refusals. */
 export async function prepareJoin(
   session: Session,
   options: JoinOptions,
   words: string,
-): Promise<() => Promise<Answer<"join">>> {
+): Promise<() => Promise<Joined>> {
   const { from, allowAddress, dryRun, again } = options;
   const input = { from: from.map(memberUrl), allowAddress, dryRun };
   if (again && (options.code ?? options.codeFile) !== undefined)
     throw badUsage("--again takes no invite.", words, "repeat the command with either --again or the invite");
   if (!session.hasTimeout) session.timeoutMs = joinTimeoutMs;
-  if (again) return () => withProgress(session, joinAgain(session, input));
+  if (again) return async () => ({ ...(await withProgress(session, joinAgain(session, input))), warnings: [] });
   const code = await codeOf(session, options, words);
-  return () => withProgress(session, session.ask("join", { code, ...input }));
+  return async () => {
+    const preview = await Preview.of(session, { change: "join" });
+    // With JSON, stderr is kept for the refusal.
+    if (session.isTable && !dryRun) preview.show();
+    const joined = await withProgress(session, session.ask("join", { code, ...input }));
+    preview.show();
+    return { ...joined, warnings: preview.warnings };
+  };
 }
 
 /** Reports the progress of a join that lasts. With JSON there is none, since a program may read stderr as a whole. */
-async function withProgress<Joined>(session: Session, join: Promise<Joined>): Promise<Joined> {
+async function withProgress(session: Session, join: Promise<Answer<"join">>): Promise<Answer<"join">> {
   const ended = Promise.allSettled([join]).then(() => null);
   const later = (): Promise<boolean> => wait(progressEveryMs, true, { ref: false });
   while (session.isTable && (await Promise.race([ended, later()]))) {
@@ -284,7 +296,9 @@ function addJoin(group: Command, host: CliHost): void {
   attachMutation<JoinOptions>(command, host, async (session, options) => {
     const { dryRun } = options;
     const join = await prepareJoin(session, options, "spanner bolt join");
-    const { bolt, sponsor, admit } = await join().catch((caught: unknown) => explainJoinRefusal(session, caught));
+    const { bolt, sponsor, admit, warnings } = await join().catch((caught: unknown) =>
+      explainJoinRefusal(session, caught),
+    );
     showOutcome(session, {
       would: "make this server join the spanner",
       done: "This server has joined the spanner.",
@@ -293,7 +307,7 @@ function addJoin(group: Command, host: CliHost): void {
         ["admitted by bolt", sponsor ?? "-"],
         ["recorded as row", admit ?? "-"],
       ],
-      json: { bolt, sponsor, admit },
+      json: { bolt, sponsor, admit, warnings },
       name: bolt,
     });
     if (!dryRun) session.note("Next: vigocli spanner status");
@@ -410,13 +424,19 @@ function removalFacts(session: Session, removed: Removed, isByRecoveryKey: boole
   ];
 }
 
-export async function removeBolt(session: Session, bolt: string, options: RemoveOptions): Promise<Removed> {
+export async function removeBolt(session: Session, bolt: string, options: RemoveOptions): Promise<Removed & Warned> {
   const { cut, recoveryKeyFile, dryRun } = options;
   const key = recoveryKeyFile === undefined ? null : loadRecoveryKey(recoveryKeyFile, session.host);
+  const preview = await Preview.of(session, { change: "remove", bolt });
+  preview.showBeforeQuestion();
   // With a recovery key, removeByRecoveryKey asks for the confirmation itself.
   if (key === null && !dryRun) await confirmRemoval(session, bolt, "Its key");
   const input = { bolt, cut: cut.length === 0 ? null : [...cut], dryRun };
-  return key === null ? session.ask("remove", input) : removeByRecoveryKey(session, input, key, options);
+  const removed = await (key === null
+    ? session.ask("remove", input)
+    : removeByRecoveryKey(session, input, key, options));
+  preview.show();
+  return { ...removed, warnings: preview.warnings };
 }
 
 function addRepoint(group: Command, host: CliHost): void {

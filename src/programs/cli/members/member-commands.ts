@@ -18,7 +18,7 @@ import { newIdentity, type NewIdentityJson, type NewIdentityOptions } from "./ne
 import { noteHandedOn, whatLeavingTakes } from "../journal/what-goes.ts";
 import type { CliHost } from "../host.ts";
 import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
-import { endingTokenLines } from "./ending-tokens.ts";
+import { Preview, type Warned } from "./preview.ts";
 import { askStatus } from "./status.ts";
 import { addKeygen } from "./keygen.ts";
 import { addPrepare, explainSkippedRestart } from "./prepare.ts";
@@ -31,12 +31,12 @@ import { isTooOld } from "../../../core/kernel/too-old.ts";
 export interface Outputs {
   readonly "spanner init": Mutation<"init", "genesis" | "recoveryKey" | "recoverySeed"> & {
     readonly spannerId: string | null;
-  };
+  } & Warned;
   /** The second form is printed with `--new`. */
   readonly "spanner identity":
     | Pick<Answer<"identity">, "key" | "name" | "patterns" | "tlsPin">
     | (NewIdentityJson & DryRunFields);
-  readonly "spanner leave": Mutation<"leave", "row" | "journalKeptBy">;
+  readonly "spanner leave": Mutation<"leave", "row" | "journalKeptBy"> & Warned;
   readonly "spanner consent": Pick<Answer<"consent">, "key" | "consent">;
 }
 
@@ -134,12 +134,13 @@ async function foundWithKey(session: Session, publicKey: string, options: InitOp
 
 async function init(session: Session, options: SpannerInitOptions): Promise<void> {
   const { recoveryPublicKey: given } = options;
+  const preview = await Preview.of(session, { change: "init" });
   const attempt = given === undefined ? foundSpanner(session, options) : foundWithKey(session, given, options);
   const { key, ...founding } = await attempt.catch((caught: unknown) => explainInitRefusal(session, caught));
   const { dryRun } = options;
   const { genesis } = founding;
   const spannerId = await spannerIdOf(session);
-  const json = { spannerId, ...founding };
+  const json = { spannerId, ...founding, warnings: preview.warnings };
   const unknown = dryRun ? "-" : "founded, but the server did not answer the next request";
   showOutcome(session, {
     would: "found a spanner with this server as its first bolt",
@@ -152,6 +153,7 @@ async function init(session: Session, options: SpannerInitOptions): Promise<void
     json,
     name: spannerId ?? genesis ?? "",
   });
+  preview.show();
   if (dryRun) return;
   session.note("Keep the recovery key offline; it is never shown again. The key can remove any bolt, even when no");
   session.note("other bolt is allowed to.");
@@ -226,10 +228,8 @@ function addLeave(spanner: Command, host: CliHost): void {
       const next = "on the successor, run vigocli spanner consent --genesis ROW --leaver KEY";
       throw badUsage(message, key ?? consent ?? "", next);
     }
-    // A bolt that has left lists no tokens, so they are read first.
-    const isAsked = !dryRun && session.options.yes !== true;
-    const tokens = isAsked && !host.canConfirm ? [] : await endingTokenLines(session, null);
-    if (isAsked) for (const line of tokens) session.note(line);
+    const preview = await Preview.of(session, { change: key === undefined ? "leave" : "hand-on" });
+    preview.showBeforeQuestion();
     await session.confirm(
       `Leave the spanner for good? This server's key can never come back. ${whatLeavingTakes}`,
       dryRun,
@@ -242,10 +242,11 @@ function addLeave(spanner: Command, host: CliHost): void {
       would: `make this server leave the spanner for good${heir}`,
       done: "This server leaves the spanner.",
       facts: [["recorded as row", row ?? "-"]],
-      json: journalKeptBy === undefined ? { row } : { row, journalKeptBy },
+      json: { row, ...(journalKeptBy !== undefined && { journalKeptBy }), warnings: preview.warnings },
       name: row ?? "",
     });
-    if (dryRun) return [whatLeavingTakes, ...tokens].forEach((line) => session.note(line));
+    preview.show();
+    if (dryRun) return session.note(whatLeavingTakes);
     session.note(
       "Anyone who has this server's key can still get new machines accepted. " +
         "If others may get its disk or backups, remove the key too.",
@@ -253,7 +254,6 @@ function addLeave(spanner: Command, host: CliHost): void {
     session.note("To do so, run this on another bolt, with the key that `vigocli spanner identity` prints here:");
     session.note("  vigocli spanner bolt remove KEY");
     noteHandedOn(session, journalKeptBy);
-    if (!isAsked) for (const line of tokens) session.note(line);
     if (successor === null) return;
     session.note("Next, on the successor, with any invite of the spanner:");
     session.note("  vigocli spanner bolt join --code-file FILE");

@@ -17,14 +17,11 @@ import { runningServer } from "../../../adapters/os/lockfile.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { reloadCommand } from "../../../adapters/status/finding.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
-import { countText, namesText } from "../../../adapters/wording/amount-text.ts";
+import { countText } from "../../../adapters/wording/amount-text.ts";
 import { warningText, type Problem } from "../../../adapters/yaml/problem.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { sameTexts } from "../../../core/kernel/collections.ts";
 import { wallText } from "../../../core/kernel/time.ts";
-import { matches, parsePattern } from "../../../core/pattern/glob.ts";
-import { isHostname } from "../../../core/pattern/hostname.ts";
-import { envoyPageMax } from "../../../core/protocol/envoys.ts";
 import type { License } from "../../../core/rooms/license/terms.ts";
 import { claimTexts, restPattern, type OwnNames } from "../../../core/roster/rest.ts";
 import { attachMutation, showOutcome, withExample, type DryRunFields, type MutationOptions } from "../actions.ts";
@@ -34,6 +31,7 @@ import { issueBoltLicense, withTermOptions, type TermOptions } from "../server/l
 import { configSources, localConfig } from "../server/local-server.ts";
 import type { Membership } from "../server/stopped-database.ts";
 import { badUsage, refusalIn, type Session } from "../session.ts";
+import { Preview, type Warned } from "./preview.ts";
 import { askStatus } from "./status.ts";
 import { commaSeparated } from "../../../adapters/input/command-line.ts";
 
@@ -49,7 +47,8 @@ export interface Outputs {
     readonly changed: boolean;
     /** Whether the server runs as a member that has these patterns, and the rest as set, on the roster. */
     readonly patternsInForce: boolean;
-  } & DryRunFields;
+  } & DryRunFields &
+    Warned;
 }
 
 interface PrepareOptions extends BoltSettings, TermOptions, MutationOptions {
@@ -99,6 +98,8 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
   const expires = wallText(expiresMs);
   const changed = isChanged || issued !== null;
   const patternsInForce = own !== null && hasPatterns(running, bolt);
+  const preview = running && (await Preview.of(session, { change: "prepare", patterns: claimTexts(bolt).join() }));
+  const warnings = preview?.warnings ?? [];
   showOutcome(session, {
     would: `prepare this server for the spanner "${spannerId}", under the bolt name "${name}"`,
     done: `This server is prepared for the spanner "${spannerId}", under the bolt name "${name}".`,
@@ -109,29 +110,37 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
       ["patterns", claimTexts(bolt).join(", ") || "none, so no hostname belongs to this bolt"],
       ["license", `${id}: ${countText(nodes, "node")} until ${expires}`],
     ],
-    json: { file, spannerId, name, patterns, takesRest, license: { id, nodes, expires }, changed, patternsInForce },
+    json: {
+      file,
+      spannerId,
+      name,
+      patterns,
+      takesRest,
+      license: { id, nodes, expires },
+      changed,
+      patternsInForce,
+      warnings,
+    },
     name,
   });
   for (const mistake of mistakes) session.note(`Warning: ${warningText(mistake)}`);
   for (const { message, next } of conflicts) session.note(`Warning: ${message} Next: ${next ?? ""}.`);
   if (name !== bolt.name)
     session.note(`Warning: a member keeps its name, so this bolt stays "${name}", not "${bolt.name}".`);
-  if (own === null && !takesRest) await noteUnmatched(session, running, patterns);
+  preview?.show();
   if (options.dryRun) return;
   notePreferred(session, config, id);
   if (running?.mode === "spanner" && running.phase === "member") {
     return session.note(`Next: ${options.hostname === undefined ? reloadCommand : "systemctl restart vigosrv"}`);
   }
-  if (running === null && own !== null) return session.note("Next: systemctl start vigosrv");
-  if (config.mode === "standalone")
-    session.note(
-      "Once this server is in a spanner, its existing enrollment tokens become invalid. Its machines stay enrolled.",
-    );
+  if (running === null && own !== null) return session.note("Next: systemctl start vigosrv, and then vigocli doctor");
   session.note(
     "Next: restart the server (systemctl restart vigosrv). If it is not in a spanner yet, then run one of these:",
   );
   session.note("  vigocli spanner init --recovery-out recovery.key    on the first server");
   session.note("  vigocli spanner bolt join --code-file invite.txt    on every other server");
+  if (running?.bolts.some(({ counters }) => counters.envoys > 0) === true)
+    session.note("Before a join, add --dry-run to see what it does to the machines of this server.");
 }
 
 /** The pattern `*` would leave no rest. */
@@ -152,27 +161,6 @@ function notePreferred(session: Session, config: ServerConfig, issuedId: string)
   const terms = `${countText(nodes, "node")} until ${wallText(expiresMs)}`;
   session.note(`Warning: the server prefers license ${id}, which is also installed: ${terms}.`);
   session.note("To use the new license, delete the file that `vigocli license status` shows as in force.");
-}
-
-/** Warns of enrolled machines that the patterns leave out. Where it cannot see all machines, it states the rule. */
-async function noteUnmatched(session: Session, running: StatusJson | null, patterns: readonly string[]): Promise<void> {
-  const answer =
-    running?.mode === "standalone" ? await session.ask("envoys", { limit: envoyPageMax }).catch(refusalIn) : null;
-  const page = answer === null || "code" in answer ? null : answer;
-  const parsed = patterns.map((text) => parsePattern(text));
-  const names = (page?.envoys ?? [])
-    .map(({ hostname }) => hostname)
-    .filter((name) => isHostname(name) && !parsed.some((one) => one.ok && matches(one.value, name)));
-  if (names.length > 0) {
-    const some = namesText(names.slice(0, 3), names.length);
-    session.note(`Warning: the patterns leave out machines that this server manages: ${some}`);
-    session.note(
-      "They stay enrolled, but new machines with such names cannot enroll until a bolt's patterns match them.",
-    );
-    session.note("To include them, repeat this command with --patterns that match their names.");
-  } else if (page?.next !== null) {
-    session.note("A new machine can enroll only if a bolt's patterns match its name. Enrolled machines are kept.");
-  }
 }
 
 interface ChangedFile {

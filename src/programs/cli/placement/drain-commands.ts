@@ -27,6 +27,7 @@ import {
 } from "../actions.ts";
 import { badUsage, type Answer, type Session } from "../session.ts";
 import { askStatus } from "../members/status.ts";
+import { Preview, type Warned } from "../members/preview.ts";
 import { awaitUnmarked } from "./back-in-service.ts";
 import type { CliHost } from "../host.ts";
 import { rateOf } from "../option-values.ts";
@@ -35,7 +36,7 @@ import { offlineMoversNote } from "./offline-movers.ts";
 
 export interface Outputs {
   /** The second form is printed with `--dead`. */
-  readonly "spanner bolt drain": (Report & Partial<DryRunFields>) | Mutation<"takeover", "target" | "row">;
+  readonly "spanner bolt drain": ((Report & Partial<DryRunFields>) | Mutation<"takeover", "target" | "row">) & Warned;
   readonly "spanner bolt drain-status": Report;
   readonly "spanner bolt drain-pause": Mutation<"drain", "report">;
   readonly "spanner bolt drain-resume": Mutation<"drain", "report">;
@@ -102,21 +103,24 @@ function addDrain(group: Command, host: CliHost): void {
   );
   attachLongRunning<DrainOptions>(command, host, async (session, { to, rate, wait, dead, dryRun }, [bolt = ""]) => {
     if (dead) return takeOver(session, bolt, { to, wait, dryRun });
+    const preview = await Preview.of(session, { change: "drain", bolt });
+    const { warnings } = preview;
     const { report } = await session.ask("drain", { bolt, to: to ?? null, rate, dryRun });
     const status = await askStatus(session);
     const name = nameOf(status, report.bolt);
     const runsLeft = runsLeftText(report.plan, status.bolts);
     if (runsLeft !== null) session.note(`Warning: ${runsLeft}`);
+    preview.show();
     const would = `hand the ${countText(report.left, "envoy")} of ${name} over, ${rate} a second`;
     if (dryRun || !(wait || session.options.watch)) {
-      showReport(session, listingOf(report, status, dryRunFields(dryRun, would)));
+      showReport(session, listingOf(report, status, { ...dryRunFields(dryRun, would), warnings }));
       const isOver = report.state === "drained";
       const done = isOver
         ? "drained already"
         : `being drained. To see the progress, run vigocli spanner bolt drain-status ${name}`;
       return session.note(dryRun ? dryRunNote(would) : `${name} is ${done}`);
     }
-    await follow(session, { bolt: report.bolt, name });
+    await follow(session, { bolt: report.bolt, name, warnings });
   });
   const statusCommand = group
     .command("drain-status")
@@ -168,6 +172,7 @@ async function takeOver(
     const message = "With --dead, each agent chooses its new bolt, so --to, --wait and --watch cannot be used.";
     throw badUsage(message, to ?? "--wait", `vigocli spanner bolt drain ${bolt} --dead`);
   }
+  const preview = await Preview.of(session, { change: "takeover", bolt });
   const { target, row } = await session.ask("takeover", { bolt, dryRun });
   const name = nameOf(await askStatus(session), target);
   showOutcome(session, {
@@ -180,9 +185,10 @@ async function takeOver(
       ["bolt", `${name} (${shortId(target)})`],
       ["failover", row ?? "-"],
     ],
-    json: { target, row },
+    json: { target, row, warnings: preview.warnings },
     name,
   });
+  preview.show();
 }
 
 function addReturn(group: Command, host: CliHost): void {
@@ -210,8 +216,11 @@ function addReturn(group: Command, host: CliHost): void {
 }
 
 /** Waits until all envoys have arrived, with or without showing the progress, and reports the end. */
-async function follow(session: Session, drained: { readonly bolt: string; readonly name: string }): Promise<void> {
-  const { bolt, name } = drained;
+async function follow(
+  session: Session,
+  drained: { readonly bolt: string; readonly name: string } & Warned,
+): Promise<void> {
+  const { bolt, name, warnings } = drained;
   let last: Report | undefined;
   const noteOffline = offlineMoversNote(session);
   const ended = await watch(
@@ -219,7 +228,7 @@ async function follow(session: Session, drained: { readonly bolt: string; readon
     async () => {
       last = await askReport(session, bolt);
       const status = await askStatus(session);
-      showReport(session, listingOf(last, status));
+      showReport(session, listingOf(last, status, { warnings }));
       noteOffline(last, status);
     },
     { isShown: session.options.watch, isOver: () => last !== undefined && last.state !== "draining" },

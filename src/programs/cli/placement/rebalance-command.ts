@@ -22,6 +22,7 @@ import {
 } from "../actions.ts";
 import { reasonTexts } from "./drain-commands.ts";
 import type { Answer, Session } from "../session.ts";
+import { Preview } from "../members/preview.ts";
 import { askStatus } from "../members/status.ts";
 import type { CliHost } from "../host.ts";
 import { rateOf } from "../option-values.ts";
@@ -64,6 +65,7 @@ export function addRebalance(spanner: Command, host: CliHost): void {
     if (dryRun) session.note(dryRunNote(would));
     if (before !== null && isNoRebalance(before)) session.note(noRebalanceText);
     else if (!dryRun) session.note(before === null ? orderedText(answer) : stoppedText(before));
+    if (!stop) await noteUnowned(session);
     requireComplete(answer);
   });
   const statusCommand = spanner
@@ -75,6 +77,11 @@ export function addRebalance(spanner: Command, host: CliHost): void {
     showReport(session, listingOf(answer, await askStatus(session)));
     requireComplete(answer);
   });
+}
+
+/** An envoy whose name has no owner is not misplaced, and stays where it is. */
+async function noteUnowned(session: Session): Promise<void> {
+  (await Preview.of(session, { change: "none" })).show("owners");
 }
 
 function stoppedText(before: Rebalance): string {
@@ -122,7 +129,8 @@ async function follow(session: Session, ordered: Rebalance, moved: readonly stri
     // A bolt that has refused the order still answers for its status.
     if (left > 0) requireComplete(ordered);
     if (left === 0) for (const text of moved) session.note(text);
-    return session.note(endText(last));
+    session.note(endText(last));
+    return noteUnowned(session);
   }
   const code = ended === "timed out" ? "TIMEOUT" : "DRAIN_UNDER_WAY";
   const message = `The rebalance continues in the background, with ${countText(left + underway, "envoy")} still to arrive.`;
@@ -133,7 +141,7 @@ function endText(last: Rebalance): string {
   if (totalOf(last).left > 0)
     return "The rebalance was stopped, or more envoys became misplaced while it ran. To move them, run it again.";
   const kept = last.bolts.filter(({ report }) => report?.stragglers.some(({ why }) => why === "BOLT_NOT_ACCEPTED"));
-  if (kept.length === 0) return "Every envoy is at the bolt where it belongs.";
+  if (kept.length === 0) return "No envoy is left to move.";
   const names = kept.map(({ name }) => name).join(", ");
   return `Some envoys stay on ${names}, whose policy.accept leaves out the bolt where they belong. To see them, run vigocli spanner rebalance-status`;
 }

@@ -8,6 +8,7 @@ import type { Column } from "../../../adapters/terminal/listing.ts";
 import { ageText, countText } from "../../../adapters/wording/amount-text.ts";
 import { runChecks } from "../../../adapters/checks/checks.ts";
 import { failedBy, ok, checkName, type Finding } from "../../../adapters/status/finding.ts";
+import { previewChecks } from "../../../adapters/checks/preview-checks.ts";
 import { peerAdvice } from "../../../adapters/checks/spanner-checks.ts";
 import type { BoltJson, StatusJson } from "../../../adapters/status/status-json.ts";
 import { loadLastSeen, overlapsOf } from "../../../adapters/config/last-seen.ts";
@@ -119,7 +120,16 @@ async function allFindings(session: Session): Promise<Finding[]> {
   const at = rest.findIndex(({ check }) => check === "roster") + 1;
   const all = [...merged, ok("server", `${status.name} answers`), ...rest.toSpliced(at, 0, ...clocks, ...ports)];
   // Checks keep the positions in JSON that they were released with, so newer ones go last, in this order (RL-2).
-  const later = ["stacks", "convergence", "policy coverage", "backup", "access tokens", "enrollment tokens", "sign-in"];
+  const later = [
+    "stacks",
+    "convergence",
+    "policy coverage",
+    "backup",
+    "access tokens",
+    "enrollment tokens",
+    "sign-in",
+    ...previewChecks,
+  ];
   return all.sort((a, b) => later.indexOf(a.check) - later.indexOf(b.check));
 }
 

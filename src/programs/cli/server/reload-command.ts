@@ -1,15 +1,17 @@
 /** `config reload`, which `systemctl reload vigosrv` runs: unlike a bare signal, it fails if the server refuses. */
 import type { Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
+import { claimTexts } from "../../../core/roster/rest.ts";
 import { attachMutation, showOutcome, withExample, type DryRunFields, type MutationOptions } from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import { badUsage, Session } from "../session.ts";
+import { badUsage, refusalIn, Session } from "../session.ts";
+import { Preview, type Warned } from "../members/preview.ts";
 import { localConfig, requireLocalServer } from "./local-server.ts";
 import { reloadServer, requireServer, unreported } from "./reload-server.ts";
 import { filesOfServer, type ServerFiles } from "./server-process.ts";
 
 export interface Outputs {
-  readonly "config reload": { readonly pid: number } & DryRunFields;
+  readonly "config reload": { readonly pid: number } & DryRunFields & Warned;
 }
 
 export function addReloadCommand(group: Command, host: CliHost): void {
@@ -23,6 +25,7 @@ export function addReloadCommand(group: Command, host: CliHost): void {
     const session = files === undefined ? typed : new Session(host, command, files);
     requireLocalServer(session.options, host);
     const pid = requireServer((files ?? localConfig(session.options, host)).dataDir);
+    const preview = await previewOfFile(session);
     const isReported = !dryRun && (await reloadServer(session, pid));
     // A server cannot be asked while its server.yaml is invalid. This throws the file's first problem.
     if (!isReported) localConfig(session.options, host);
@@ -30,10 +33,24 @@ export function addReloadCommand(group: Command, host: CliHost): void {
       would: `have process ${pid} read its files again`,
       done: isReported ? "The server has reloaded its files." : unreported,
       facts: [["process", String(pid)]],
-      json: { pid },
+      json: { pid, warnings: preview?.warnings ?? [] },
       name: String(pid),
     });
+    preview?.show();
   });
+}
+
+/** Null if the patterns of server.yaml mean nothing. It is for the server to refuse an invalid file. */
+async function previewOfFile(session: Session): Promise<Preview | null> {
+  try {
+    const config = localConfig(session.options, session.host);
+    return config.mode === "spanner"
+      ? await Preview.of(session, { change: "reload", patterns: claimTexts(config).join() })
+      : null;
+  } catch (caught) {
+    refusalIn(caught);
+    return null;
+  }
 }
 
 function requireProcess(value: string): ServerFiles {

@@ -25,6 +25,7 @@ import {
   type InviteOptions,
   type JoinOptions,
 } from "../members/bolt-commands.ts";
+import { Preview, type Warned } from "../members/preview.ts";
 import { noteWhatIsLeft } from "../journal/what-goes.ts";
 import { addCopyCommands } from "./copy-commands.ts";
 import { addFailoverCommands } from "./failover-commands.ts";
@@ -40,8 +41,8 @@ import { waitingText } from "../../../adapters/wording/unserved-text.ts";
 export interface Outputs {
   readonly "peer status": PairJson & { readonly name: string; readonly problems: readonly Finding[] };
   readonly "peer invite": Mutation<"invite", "invite" | "bundle" | "code">;
-  readonly "peer join": Mutation<"join", "bolt" | "sponsor" | "admit">;
-  readonly "peer remove": Mutation<"remove", "target" | "row" | "waiting">;
+  readonly "peer join": Mutation<"join", "bolt" | "sponsor" | "admit"> & Warned;
+  readonly "peer remove": Mutation<"remove", "target" | "row" | "waiting"> & Warned;
 }
 
 export function addPeerCommands(root: Command, host: CliHost): void {
@@ -136,8 +137,10 @@ async function beginPair(session: Session, options: PeerInviteOptions): Promise<
   await session.ask("invite", { ttl, dryRun: true }).catch((caught: unknown) => {
     if (refusalIn(caught).code !== "NOT_IN_SPANNER_MODE") throw caught;
   });
+  const preview = await Preview.of(session, { change: "init" });
   if (!dryRun) {
     for (const file of files) openSecretOutput(file, session.host).discard();
+    preview.showBeforeQuestion();
     const effect = `Enrolled machines and the versions of the policy are kept, but ${pairingLoses}.`;
     // Scripts run this command without --yes, so only a terminal is asked.
     if (session.host.canConfirm && session.options.yes !== true) {
@@ -146,6 +149,7 @@ async function beginPair(session: Session, options: PeerInviteOptions): Promise<
     } else session.note(effect);
   }
   const { key } = await foundSpanner(session, options);
+  preview.show();
   if (dryRun) return;
   session.complain(sanitizeForTerminal(`recovery key: ${key}`));
   session.note(
@@ -160,13 +164,13 @@ function addJoin(peer: Command, host: CliHost): void {
   const join: Action<JoinOptions> = async (session, options) => {
     const send = await prepareJoin(session, options, "peer join");
     const { name } = await askPair(session);
-    const { bolt, sponsor, admit } = await send();
+    const { bolt, sponsor, admit, warnings } = await send();
     if (!options.dryRun) await awaitPairing(session);
     showOutcome(session, {
       would: `make ${name} join the server that invited it`,
       done: `Server ${name} has joined. Next: vigocli peer status`,
       facts: [["server", `${name} (${shortId(bolt)})`]],
-      json: { bolt, sponsor, admit },
+      json: { bolt, sponsor, admit, warnings },
       name,
     });
     if (!options.dryRun)
@@ -202,7 +206,7 @@ function addRemove(peer: Command, host: CliHost): void {
     options,
     [bolt = ""],
   ) => {
-    const { target, row, waiting } = await removeBolt(session, bolt, { ...options, cut: [], signHere: true });
+    const { target, row, waiting, warnings } = await removeBolt(session, bolt, { ...options, cut: [], signHere: true });
     showOutcome(session, {
       would: `remove ${bolt} for good`,
       done: `Server ${bolt} is removed. To add a replacement, run vigocli peer invite`,
@@ -210,7 +214,7 @@ function addRemove(peer: Command, host: CliHost): void {
         ["server", `${bolt} (${shortId(target)})`],
         ["left behind", waitingText(waiting)],
       ],
-      json: { target, row, ...(waiting !== undefined && { waiting }) },
+      json: { target, row, ...(waiting !== undefined && { waiting }), warnings },
       name: target,
     });
     await noteWhatIsLeft(session, target, options.dryRun);

@@ -324,6 +324,6 @@ test.each(outputFormats)("a dry run as %s says what it would do, and nothing as 
 test("what is meant is told as done, and would is null", async () => {
   const done: Answers = () => json({ type: "left", row: genesis, dryRun: false });
   const { out, err } = await runAt("spanner leave --yes -o json", done);
-  expect(JSON.parse(out)).toEqual({ row: genesis, dryRun: false, would: null });
+  expect(JSON.parse(out)).toEqual({ row: genesis, warnings: [], dryRun: false, would: null });
   expect(err).toMatch(/^This server leaves the spanner\.\nAnyone who has this server's key/u);
 });

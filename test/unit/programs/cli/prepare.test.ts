@@ -179,7 +179,7 @@ test("the id of a running member is not changed, and that of a server that waits
 
 test("a member is refused patterns that overlap another bolt's, and takes others by a reload", async () => {
   const { at, cli, yaml } = await server();
-  expect((await cli(withKey)).err).toContain("enrollment tokens become invalid");
+  await cli(withKey);
   const lock = lockDataDir(at("data"));
   onTestFinished(() => lock.release());
   const before = yaml();
@@ -239,22 +239,6 @@ test.each([
   const spanner = { mode: "spanner", spanner_id: "2026", patterns: ["*.a.example.com"] };
   expect(parse(changed)).toEqual({ ...(parse(text) as object), spanner });
   for (const line of text.replace("standalone #", "spanner #").split("\n")) expect(changed).toContain(line);
-});
-
-test("prepare warns of enrolled machines that its patterns leave out", async () => {
-  const { at, cli } = await server();
-  expect((await cli(withKey)).err).toContain("can enroll only if");
-  const lock = lockDataDir(at("data"));
-  onTestFinished(() => lock.release());
-  const page: unknown = {
-    answer: "envoys",
-    envoys: [{ hostname: "web1.example.com" }, { hostname: "db1.example.com" }],
-    next: null,
-  };
-  const answers: Answers = (verb) =>
-    verb === "status" ? statusAnswer({ mode: "standalone" }) : (page as ReturnType<Answers>);
-  expect((await cli(`${prepare} --patterns db*`, answers)).err).toMatch(/^Warning: .*: web1\.example\.com$/mu);
-  expect((await cli(`${prepare} --patterns db*,web*`, answers)).err).not.toContain("patterns");
 });
 
 /** A running server that reports its own findings. */

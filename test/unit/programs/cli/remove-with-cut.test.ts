@@ -23,7 +23,12 @@ test("the second order names the removed key, the cut and the time, and its mach
   const input = { bolt: target, cut: [row], sinceMs: Date.UTC(2026, 2, 1, 12), dryRun: false };
   expect(code).toBe(0);
   expect(asked.slice(2, 3)).toEqual([{ verb: "removals-undo", input }]);
-  expect(JSON.parse(out)).toEqual({ ...removed, would: null, undoneRemovals: { count: 1, envoys: [web] } });
+  expect(JSON.parse(out)).toEqual({
+    ...removed,
+    warnings: [],
+    would: null,
+    undoneRemovals: { count: 1, envoys: [web] },
+  });
   expect(err).toContain("is let in again");
 });
 
@@ -31,12 +36,7 @@ test("a dry run is one in both orders, and says who stays out", async () => {
   const { code, err, asked } = await runAt(`${line} --dry-run`, undone({ ...web, isNameTaken: true }));
   expect({ code, asked }).toMatchObject({
     code: 0,
-    asked: [
-      { input: { dryRun: true } },
-      { input: { dryRun: true, sinceMs: null } },
-      { verb: "status" },
-      { verb: "status" },
-    ],
+    asked: [{ input: { dryRun: true } }, { input: { dryRun: true, sinceMs: null } }, { verb: "status" }],
   });
   expect(err).toContain("stays out");
   expect(err).toContain("Their machines are then no longer listed");
@@ -61,7 +61,7 @@ test.each([
   async (_, answers, warns) => {
     const { code, out, err } = await runAt(`${line} -o json`, answers);
     expect(code).toBe(0);
-    expect(JSON.parse(out)).toEqual({ ...removed, would: null });
+    expect(JSON.parse(out)).toEqual({ ...removed, warnings: [], would: null });
     expect(err.includes("Warning")).toEqual(warns);
   },
 );

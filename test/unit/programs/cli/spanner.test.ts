@@ -56,6 +56,7 @@ test("init as JSON has the recovery seed", async () => {
   const { out } = await runAt("spanner init -o json", founding);
   expect(JSON.parse(out)).toEqual({
     spannerId: "alexander4-prod",
+    warnings: [],
     genesis,
     recoveryKey: west,
     recoverySeed: seed,
@@ -127,7 +128,7 @@ test("CL-3 without a terminal and without --yes leave, remove and revoke are ref
 });
 
 test("CL-3 with --yes it is done, on a terminal it is asked, and a no changes nothing", async () => {
-  expect((await runAt("spanner leave --yes", left)).asked).toMatchObject([{ verb: "status" }, { verb: "leave" }]);
+  expect((await runAt("spanner leave --yes", left)).asked).toMatchObject([{ verb: "leave" }]);
   const questions: string[] = [];
   const asking = (answer: boolean): { canConfirm: boolean; confirm: (question: string) => Promise<boolean> } => ({
     canConfirm: true,
@@ -138,7 +139,7 @@ test("CL-3 with --yes it is done, on a terminal it is asked, and a no changes no
   });
   expect((await runAt("spanner leave", left, asking(true))).code).toBe(0);
   const no = await runAt("spanner leave", left, asking(false));
-  expect({ code: no.code, asked: no.asked }).toMatchObject({ code: 2, asked: [{ verb: "status" }] });
+  expect({ code: no.code, asked: no.asked }).toMatchObject({ code: 2, asked: [] });
   expect(questions).toHaveLength(2);
 });
 

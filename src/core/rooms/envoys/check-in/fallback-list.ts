@@ -58,9 +58,16 @@ function noteStandby({ pair, ledger }: EnvoysRoom, [own, next]: readonly BoltEnd
   pair.toInform = listed === null ? [] : [...ledger.heldEnvoys()];
 }
 
-/** Called when the roster or a profile has changed. */
-export function markFallbackStale(room: EnvoysRoom): void {
+/**
+ * Called when the roster or a profile has changed. A list that lacks a member is renewed at once: the agent that starts
+ * a renewal does not get the new list, and if it is then switched off, it never learns of that bolt.
+ */
+export function markFallbackStale(room: EnvoysRoom, ctx: EnvoysContext): void {
+  const { list, isSigning } = room.fallback;
   room.fallback.isStale = true;
+  if (list === null || isSigning || room.ledger.held() === 0) return;
+  const listable = Math.min(ctx.world.roster.view().members.length, statementLimits.endpoints);
+  if (list.message.endpoints.length < listable) renewFallback(room, ctx);
 }
 
 /** Called when the list is signed and its rank on disk; null: that failed. */

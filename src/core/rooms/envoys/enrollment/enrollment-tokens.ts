@@ -20,6 +20,7 @@ import { parsePattern } from "../../../pattern/glob.ts";
 import type { PeerReply, PeerRequest } from "../../../protocol/peer.ts";
 import {
   enrollmentTokenLimits,
+  shortKeyOf,
   type IssuedEnrollmentToken,
   type RevokedEnrollmentToken,
   type EnrollmentTokenList,
@@ -41,6 +42,7 @@ import {
   type OperatorCaller,
   type TokenPurpose,
 } from "../state.ts";
+import { endpointsOf } from "../check-in/endpoints.ts";
 import { announce, expectEntry } from "../removals/log-writer.ts";
 import type { Announcement } from "../removals/removals-state.ts";
 import { listedUses } from "./kept-tokens.ts";
@@ -49,9 +51,6 @@ import { done, refused, type Outcome } from "../../../kernel/refusal.ts";
 import { isEphemeralPattern, subjectOf, tagDigits, taggedPattern, withoutTag } from "../../../pattern/ephemeral.ts";
 import { namesOfOldMembers, tooOldRefusal } from "../../old-bolts.ts";
 import { linesForToken, type TokenLines } from "../../../policy/token-lines.ts";
-
-/** Endpoints in a token: enough that one is reachable, few enough to copy the token by hand. */
-export const tokenEndpoints = 3;
 
 type RequestOf<Type extends EnrollmentTokenRequest["type"]> = Extract<EnrollmentTokenRequest, { type: Type }>;
 
@@ -103,7 +102,9 @@ export function makeEnrollmentToken(
   };
   const id = sha256Hex(encodeEnrollmentToken(token));
   const { genesis, expiresMs } = token;
-  const terms = { id, genesis, pattern: token.pattern, count, madeMs: world.wallMs, expiresMs };
+  const endpoints = endpointsOf(world, enrollmentTokenLimits.bolts);
+  const bolts = endpoints.map(({ bolt }) => shortKeyOf(bolt));
+  const terms = { id, genesis, pattern: token.pattern, count, madeMs: world.wallMs, expiresMs, bolts };
   // The token is added before it is stored, so that the write of another one made meanwhile includes both.
   room.tokens = [...endedTokens(room, world), ...rememberedTokens(room, world), { ...terms, isRevoked: false }];
   room.unsignedTokens.add(id);
@@ -112,6 +113,7 @@ export function makeEnrollmentToken(
     forCall: call,
     call,
     id,
+    endpoints,
   });
 }
 
@@ -245,8 +247,9 @@ function issuedOf({
   madeMs,
   expiresMs,
   isRevoked: is,
+  bolts,
 }: KeptEnrollmentToken): IssuedEnrollmentToken {
-  return { id, pattern, count, madeMs, expiresMs, isRevoked: is };
+  return { id, pattern, count, madeMs, expiresMs, isRevoked: is, bolts };
 }
 
 /** All tokens in these replies, with the bolts that made them. */

@@ -12,7 +12,15 @@ import { enrollmentTokenId, type SignedEnrollmentToken } from "../../../fleet-mo
 import type { BoltId } from "../../../kernel/id.ts";
 import { cover } from "../../../kernel/coverage.ts";
 import { ofMs } from "../../../kernel/time.ts";
-import { isNumber, isText, listForm, nullableForm, textForm, tupleForm } from "../../../kernel/json-form.ts";
+import {
+  isNumber,
+  isText,
+  listForm,
+  nullableForm,
+  optionalForm,
+  textForm,
+  tupleForm,
+} from "../../../kernel/json-form.ts";
 import { jsonSetting, settingNames } from "../../../kernel/stored-settings.ts";
 import { isEphemeralPattern } from "../../../pattern/ephemeral.ts";
 import type { LoadPage } from "../../../protocol/durable.ts";
@@ -28,8 +36,19 @@ import { wholeUpTo } from "../../copy-keeper.ts";
 
 const timeout = ofMs(5_000);
 
-/** A note as stored: by position, so that renaming a field changes nothing. */
-type SavedNote = readonly [string, BoltId, string, number, number, number, number, BoltId | null, number];
+/** A note as stored: by position, so that renaming a field changes nothing. Release 0.4.0 has no last item. */
+type SavedNote = readonly [
+  string,
+  BoltId,
+  string,
+  number,
+  number,
+  number,
+  number,
+  BoltId | null,
+  number,
+  (readonly string[] | undefined)?,
+];
 
 const noteForm = tupleForm<SavedNote>([
   isText,
@@ -41,24 +60,25 @@ const noteForm = tupleForm<SavedNote>([
   isNumber,
   nullableForm(textForm()),
   isNumber,
+  optionalForm(listForm(isText)),
 ]);
 
 export function savedTokenNotes(settings: ReadonlyMap<string, string>): TokenNotes {
   const saved = jsonSetting(settings, settingNames.tokensOfOthers, listForm(noteForm)) ?? [];
-  const notes = saved.map(([id, issuer, pattern, count, madeMs, expiresMs, asOfMs, heir, spent]) => {
-    return [id, { id, issuer, pattern, count, madeMs, expiresMs, asOfMs, heir, spent }] as const;
+  const notes = saved.map(([id, issuer, pattern, count, madeMs, expiresMs, asOfMs, heir, spent, bolts]) => {
+    return [id, { id, issuer, pattern, count, madeMs, expiresMs, asOfMs, heir, spent, bolts }] as const;
   });
   return { byId: new Map(notes), copies: new Map(), toldAt: "" };
 }
 
 /** The notes of tokens that have not expired, and whose makers are or were of this spanner. */
-function openNotes({ tokenNotes }: EnvoysRoom, { wallMs, roster }: World): TokenNote[] {
+export function openNotes({ tokenNotes }: EnvoysRoom, { wallMs, roster }: World): TokenNote[] {
   const { byId, orphans } = roster.view();
   const isOurs = (bolt: BoltId): boolean => byId.has(bolt) || orphans.has(bolt);
   return [...tokenNotes.byId.values()].filter(({ issuer, expiresMs }) => expiresMs > wallMs && isOurs(issuer));
 }
 
-function ownNotes(room: EnvoysRoom, world: World): TokenNote[] {
+export function ownNotes(room: EnvoysRoom, world: World): TokenNote[] {
   const issuer = world.self;
   if (issuer === null) return [];
   const own = openTokens(room, world).filter((one) => one.issuer === undefined && !room.unsignedTokens.has(one.id));
@@ -66,11 +86,11 @@ function ownNotes(room: EnvoysRoom, world: World): TokenNote[] {
 }
 
 function noteOf(
-  { id, pattern, count, madeMs, expiresMs }: Omit<TokenNote, "issuer" | "asOfMs" | "heir" | "spent">,
+  { id, pattern, count, madeMs, expiresMs, bolts }: Omit<TokenNote, "issuer" | "asOfMs" | "heir" | "spent">,
   issuer: BoltId,
   asOfMs: number,
 ): TokenNote {
-  return { id, issuer, pattern, count, madeMs, expiresMs, asOfMs: Math.floor(asOfMs), heir: null, spent: 0 };
+  return { id, issuer, pattern, count, madeMs, expiresMs, asOfMs: Math.floor(asOfMs), heir: null, spent: 0, bolts };
 }
 
 /** The standby by which a token of a dead or former bolt is good; null if it has none. */
@@ -205,8 +225,8 @@ function recall(room: EnvoysRoom, notes: readonly TokenNote[], ctx: EnvoysContex
   const lost = notes.filter(({ id, expiresMs }) => !known.has(id) && expiresMs > world.wallMs).slice(0, left);
   if (lost.length === 0) return;
   cover("a bolt got back tokens that it had forgotten");
-  const recalled = lost.map(({ id, pattern, count, madeMs, expiresMs }) => {
-    return { id, genesis, pattern, count, madeMs, expiresMs, isRevoked: false };
+  const recalled = lost.map(({ id, pattern, count, madeMs, expiresMs, bolts }) => {
+    return { id, genesis, pattern, count, madeMs, expiresMs, isRevoked: false, bolts };
   });
   room.tokens = [...room.tokens, ...recalled].sort((a, b) => a.madeMs - b.madeMs);
   if (whyNoWrites(world) === null) ctx.store([tokensSetting(room)], [], null);
@@ -224,18 +244,21 @@ function keep({ tokenNotes: { byId } }: EnvoysRoom, notes: readonly TokenNote[],
   for (const note of notes.filter(({ expiresMs }) => expiresMs > wallMs)) {
     const known = byId.get(note.id);
     const { heir, spent, asOfMs } = note;
-    // A note that was taken at a use has a later time than the maker's.
+    // A note that was taken at a use has a later time than the maker's, and no bolts.
     const madeMs = Math.min(note.madeMs, known?.madeMs ?? Infinity);
-    byId.set(note.id, { ...(known ?? note), heir, spent, madeMs, asOfMs: Math.max(known?.asOfMs ?? 0, asOfMs) });
-    if (known?.heir !== heir || known.spent !== spent || known.madeMs !== madeMs) news.push(note);
+    const bolts = known?.bolts ?? note.bolts;
+    byId.set(note.id, { ...(known ?? note), heir, spent, madeMs, bolts, asOfMs: Math.max(known?.asOfMs ?? 0, asOfMs) });
+    if (known?.heir !== heir || known.spent !== spent || known.madeMs !== madeMs || known.bolts !== bolts)
+      news.push(note);
   }
   if (news.length === 0) return news;
   for (const [id, { expiresMs }] of byId) if (expiresMs <= wallMs) byId.delete(id);
   for (const [id, { heir }] of byId) if (byId.size > enrollmentTokenLimits.kept && heir === null) byId.delete(id);
   for (const id of byId.keys()) if (byId.size > enrollmentTokenLimits.kept) byId.delete(id);
   const saved = [...byId.values()].map((note): SavedNote => {
-    const { id, issuer, pattern, count, madeMs, expiresMs, asOfMs, heir, spent } = note;
-    return [id, issuer, pattern, count, madeMs, expiresMs, asOfMs, heir, spent];
+    const { id, issuer, pattern, count, madeMs, expiresMs, asOfMs, heir, spent, bolts } = note;
+    const saved = [id, issuer, pattern, count, madeMs, expiresMs, asOfMs, heir, spent] as const;
+    return bolts === undefined ? saved : [...saved, bolts];
   });
   const write = { type: "setting", name: settingNames.tokensOfOthers, value: JSON.stringify(saved) } as const;
   if (whyNoWrites(ctx.world) === null) ctx.store([write], [], null);

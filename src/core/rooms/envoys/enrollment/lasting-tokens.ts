@@ -41,6 +41,10 @@ export function lastingTokens(room: EnvoysRoom, world: World): IssuedEnrollmentT
   });
 }
 
-function isForOccasion({ count, madeMs, expiresMs }: Omit<IssuedEnrollmentToken, "isRevoked">): boolean {
+export function isForOccasion({
+  count,
+  madeMs,
+  expiresMs,
+}: Pick<IssuedEnrollmentToken, "count" | "madeMs" | "expiresMs">): boolean {
   return count === 1 || expiresMs - madeMs <= occasionMaxMs;
 }

@@ -25,6 +25,8 @@ type SavedEnrollmentToken = {
   readonly madeMs: number;
   readonly expiresMs: number;
   readonly isRevoked: boolean;
+  /** Release 0.4.0 passes over this, and drops it when it stores the list. */
+  readonly bolts?: readonly string[] | undefined;
 };
 
 const tokenForm = recordForm<SavedEnrollmentToken>({
@@ -36,13 +38,14 @@ const tokenForm = recordForm<SavedEnrollmentToken>({
   madeMs: isNumber,
   expiresMs: isNumber,
   isRevoked: isFlag,
+  bolts: optionalForm(listForm(isText)),
 });
 
 /** The tokens on disk at a start. */
 export function savedEnrollmentTokens(settings: ReadonlyMap<string, string>): readonly KeptEnrollmentToken[] {
   const saved = jsonSetting(settings, settingNames.tokens, listForm(tokenForm)) ?? [];
-  return saved.map(({ id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is }) => {
-    return { id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is };
+  return saved.map(({ id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is, bolts }) => {
+    return { id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is, bolts };
   });
 }
 
@@ -84,8 +87,8 @@ export function tokensSetting({ tokens }: EnvoysRoom): {
   readonly value: string;
 } {
   const saved = tokens.map(
-    ({ id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is }): SavedEnrollmentToken => {
-      return { id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is };
+    ({ id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is, bolts }): SavedEnrollmentToken => {
+      return { id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is, bolts };
     },
   );
   return { type: "setting", name: settingNames.tokens, value: JSON.stringify(saved) };

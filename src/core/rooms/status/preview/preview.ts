@@ -1,0 +1,185 @@
+/**
+ * Says what a change of servers would cost (GR-7): names without an owner, machines and tokens that know no remaining
+ * bolt, and what ends. The commands and `doctor` all ask here. It judges by what this bolt holds and calls nobody, and
+ * what this bolt cannot know is left out.
+ */
+import { sameTexts } from "../../../kernel/collections.ts";
+import type { BoltId } from "../../../kernel/id.ts";
+import { done, type Outcome } from "../../../kernel/refusal.ts";
+import { followedBy, type Sliced } from "../../../kernel/slices.ts";
+import type { VersionReport } from "../../../protocol/policy.ts";
+import {
+  endsMembership,
+  takesBoltOut,
+  type ChangePreview,
+  type PreviewRequest,
+  type ServerChange,
+  type UsableToken,
+} from "../../../protocol/server-changes.ts";
+import { findBolt, ownName } from "../../../roster/names.ts";
+import { claimTexts, ownNamesOf } from "../../../roster/rest.ts";
+import { isStandalone, type Member } from "../../../roster/view.ts";
+import type { World } from "../../context.ts";
+import { hasInheritedPatterns } from "../../membership/claim.ts";
+import { strandedMachines, type Sightings } from "./stranded-machines.ts";
+import { harmedTokens, isWatched, narrowTokens, withListed } from "./tokens.ts";
+import { nothingUnowned, unownedAfter, unownedNow, type Supposed } from "./unowned.ts";
+
+/** What the preview reads of other rooms. */
+export interface PreviewSources extends Sightings {
+  usableTokens(isWanted: (token: Omit<UsableToken, "holder" | "used">) => boolean): readonly UsableToken[];
+  versions(): readonly VersionReport[];
+}
+
+/** What is wrong already. It is cheap enough for checks that run every few seconds. */
+export function previewOfPresent(world: World, sources: PreviewSources): ChangePreview {
+  if (world.phase !== "member") return noCost("none", world);
+  const tokens = sources.usableTokens(isWatched);
+  const staying = boltsInService(world, null);
+  return {
+    ...noCost("none", world),
+    unowned: world.config.mode === "spanner" ? unownedNow(world, tokens) : nothingUnowned,
+    strandedMachines: staying.size === 0 ? [] : strandedMachines(world, sources, { staying, going: null }, "offline"),
+    strandedTokens: narrowTokens(world, tokens),
+  };
+}
+
+/** Reads the world at once. What it returns looks at the name of every machine, in slices. */
+export function previewOf(
+  request: PreviewRequest,
+  world: World,
+  sources: PreviewSources,
+): Outcome<Sliced<ChangePreview>> {
+  const view = world.roster.view();
+  const found =
+    request.bolt === null ? done(view.members.find(({ id }) => id === world.self)) : findBolt(view, request.bolt);
+  if (!found.ok) return found;
+  const { change } = request;
+  const bolt = found.value;
+  if (change === "none") return done(known(previewOfPresent(world, sources)));
+  if (bolt?.standing.status !== "member") return done(known(noCost(change, world)));
+  const tokens = withListed(
+    sources.usableTokens(() => true),
+    request.listed,
+    world,
+  );
+  const { preview, supposed } = takesBoltOut(change)
+    ? ofGoing(change, bolt, tokens, world, sources)
+    : ofOwnChange(request, bolt, tokens, world, sources);
+  if (supposed === null) return done(known(preview));
+  return done(followedBy(unownedAfter(world, bolt, supposed, tokens), (unowned) => ({ ...preview, unowned })));
+}
+
+interface Costs {
+  /** All but the names without an owner. */
+  readonly preview: ChangePreview;
+  /** What becomes of the bolt's hostnames; null if they keep their owner. */
+  readonly supposed: Supposed | null;
+}
+
+function ofGoing(
+  change: ServerChange,
+  { id, name }: Member,
+  tokens: readonly UsableToken[],
+  world: World,
+  sources: PreviewSources,
+): Costs {
+  const isForGood = endsMembership(change);
+  const isThisServer = id === world.self;
+  // A bolt that is drained now may be back by the time that it is needed, unless both are to be off together.
+  const staying = isForGood ? livingBolts(world, id) : boltsInService(world, id);
+  // A drain tells the machines that check in where to go.
+  const among = change === "drain" ? "offline" : "all";
+  const ownVersions = isForGood && isThisServer ? sources.versions().filter(({ row }) => row === null) : [];
+  const preview: ChangePreview = {
+    ...noCost(change, world),
+    boltName: name,
+    isThisServer,
+    strandedMachines: strandedMachines(world, sources, { staying, going: id }, among),
+    ...harmedTokens(world, tokens, { staying, going: id }, isForGood),
+    pins: change === "leave" || change === "remove" ? pinsTo(id, world) : [],
+    versions: keptNumbers(ownVersions),
+  };
+  // A successor gets the patterns and pins. Patterns mean nothing to a pair of standalone servers.
+  const keepsNames = change === "hand-on" || world.config.mode === "standalone";
+  return { preview, supposed: keepsNames ? null : isForGood ? "out" : "drained" };
+}
+
+function ofOwnChange(
+  { change, patterns }: PreviewRequest,
+  self: Member,
+  tokens: readonly UsableToken[],
+  world: World,
+  sources: PreviewSources,
+): Costs {
+  const view = world.roster.view();
+  const { config } = world;
+  const supposed = patterns === null ? config : ownNamesOf(patterns);
+  const isEntering = change === "join" ? view.members.length === 1 : isStandalone(view) && change !== "reload";
+  if (!isEntering) {
+    const isInherited = hasInheritedPatterns(world) && sameTexts(claimTexts(supposed), claimTexts(config));
+    const isClaim = (change === "prepare" || change === "reload") && !isStandalone(view) && !isInherited;
+    return { preview: noCost(change, world), supposed: isClaim ? supposed : null };
+  }
+  const preview: ChangePreview = {
+    ...noCost(change, world),
+    isEntering,
+    ...harmedTokens(world, tokens, { staying: new Set(), going: self.id }, true),
+    ...(change === "join" && {
+      pins: pinsTo(self.id, world),
+      versions: keptNumbers(sources.versions()),
+      switching: unpausedMachines(self.id, world),
+    }),
+  };
+  // A server that founds or joins a pair stays standalone, and so takes every hostname.
+  return { preview, supposed: change === "prepare" || config.mode === "spanner" ? supposed : null };
+}
+
+function noCost(change: ServerChange, world: World): ChangePreview {
+  return {
+    change,
+    boltName: ownName(world),
+    isThisServer: true,
+    isEntering: false,
+    unowned: nothingUnowned,
+    strandedMachines: [],
+    strandedTokens: [],
+    endingTokens: [],
+    pins: [],
+    versions: [],
+    switching: 0,
+  };
+}
+
+function* known(preview: ChangePreview): Sliced<ChangePreview> {
+  yield;
+  return preview;
+}
+
+/** The members that are not declared dead. */
+function livingBolts({ roster }: World, except: BoltId | null): Set<BoltId> {
+  const { members, fenced } = roster.view();
+  return new Set(members.flatMap(({ id }) => (id === except || fenced.has(id) ? [] : id)));
+}
+
+/** Those of them that are not drained either. A drained bolt may be switched off at any time. */
+function boltsInService(world: World, except: BoltId | null): Set<BoltId> {
+  const isActive = (bolt: BoltId): boolean => (world.roster.profile(bolt)?.message.state ?? "active") === "active";
+  return new Set([...livingBolts(world, except)].filter(isActive));
+}
+
+function pinsTo(bolt: BoltId, { roster }: World): string[] {
+  const routing = roster.routing();
+  return [...roster.view().pins.keys()].filter((hostname) => routing.pin(hostname)?.bolt === bolt).sort();
+}
+
+function keptNumbers(versions: readonly VersionReport[]): number[] {
+  return versions.flatMap(({ version, isHeld }) => (isHeld ? version : []));
+}
+
+function unpausedMachines(bolt: BoltId, world: World): number {
+  const pauses = world.pauses();
+  let count = 0;
+  for (const row of world.machines.at(bolt)?.rows() ?? []) if (!pauses.isPaused(row)) count++;
+  return count;
+}
