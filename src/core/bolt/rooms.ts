@@ -208,7 +208,7 @@ export class Rooms {
       moving: rows.moving(world),
       lastHeardMs: (envoy) => this.envoys.lastHeardMs(envoy, world),
       usableTokens: (isWanted) => this.envoys.usableTokens(world, isWanted),
-      versions: () => this.policy.versions(world),
+      keptVersions: () => this.policy.kept(world),
     });
     this.journal = new Journal(states.journal, () => dependencies.journal.head());
     this.restore = new Restore(states.restore, {

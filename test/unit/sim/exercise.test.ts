@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import type { ScenarioRun } from "../../../sim/play/scenario-run.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import type { EnvoyReport } from "../../../src/core/protocol/envoys.ts";
+import type { ChangePreview } from "../../../src/core/protocol/server-changes.ts";
 import { playLines } from "../../support/play-lines.ts";
 import { dryRunOf } from "../../../sim/world/orders.ts";
 import { simulatedOrder } from "../../../sim/world/order-words.ts";
@@ -46,6 +47,19 @@ const warning: Falsify = (run) => {
   server.checkInputs = () => ({ ...real(), hasDamagedRuns: true });
 };
 
+const previewing =
+  (change: Partial<ChangePreview>): Falsify =>
+  (run) => {
+    const server = run.bolt("b2");
+    const real = server.checkInputs.bind(server);
+    server.checkInputs = () => {
+      const { preview, ...inputs } = real();
+      return { ...inputs, ...(preview && { preview: { ...preview, ...change } }) };
+    };
+  };
+
+const token = { id: "ab".repeat(32), pattern: "db*", count: 2, used: 0, boltNames: ["b1"], newer: null };
+
 test("a spanner gets through the exercise with a bolt and a machine off, and a push is judged after moves", () => {
   const { violations, run } = playLines([
     ...spanner,
@@ -76,6 +90,13 @@ test.each<[string, string, Falsify]>([
   ["drain", "does not leave", ignoring("drain")],
   ["remove", "is not told of its removal", ignoring("take-out")],
   ["doctor", "the check run history of b2", warning],
+  [
+    "doctor",
+    "the check owners",
+    previewing({ unowned: { machines: ["web1.b1.example.com"], groups: [], patterns: [] } }),
+  ],
+  ["doctor", "the check token addresses", previewing({ strandedTokens: [token] })],
+  ["doctor", "the check machine addresses", previewing({ strandedMachines: ["web2.b2.example.com"] })],
 ])("SM-9 P11 the step %s finds: %s", (step, says, falsify) => {
   const { violations } = playLines([...spanner, `exercise: [repair, ${step}]`], {
     onEvent: (event, run) => ("do" in event && event.do === "repair" ? falsify(run) : undefined),

@@ -81,7 +81,7 @@ import type { VersionReport } from "../../protocol/policy.ts";
 import type { StatusReport } from "../../protocol/status.ts";
 import { restateIfDue } from "./restating.ts";
 import { wantedTrees } from "./rivals.ts";
-import { answerHistory, fetchingOf, historyAnswer, withVersionTrouble } from "./versions.ts";
+import { answerHistory, fetchingOf, historyAnswer, keptReports, withVersionTrouble } from "./versions.ts";
 import { limitOf } from "../../protocol/tiny-limits.ts";
 import { followAuthors, initialAuthors, mayServe, resetAuthors, answerAuthors } from "./authors.ts";
 import { exportVersion, notePull, onExportLoaded } from "./export.ts";
@@ -460,6 +460,10 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
 
   versions(world: World): readonly VersionReport[] {
     return historyAnswer(this.#room, world).versions;
+  }
+
+  kept(world: World): readonly VersionReport[] {
+    return keptReports(this.#room, world);
   }
 
   recent(world: World): readonly PolicyVersion[] {

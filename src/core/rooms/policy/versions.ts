@@ -94,6 +94,12 @@ export function historyAnswer(
   };
 }
 
+/** The versions that a rollback here can go back to, which may be more than a page has. */
+export function keptReports(room: PolicyRoom, world: World): VersionReport[] {
+  const newest = listedHistory(room, world).slice(-keepOf(world.config));
+  return versionReports(room, world, newest).filter(({ isHeld }) => isHeld);
+}
+
 /**
  * Whether the live version has rivals, machines hold a later one, a dead bolt may hold one, or the other bolts know
  * nothing of it. Publishing it again then settles that.

@@ -28,7 +28,7 @@ import { nothingUnowned, unownedAfter, unownedNow, type Supposed } from "./unown
 /** What the preview reads of other rooms. */
 export interface PreviewSources extends Sightings {
   usableTokens(isWanted: (token: Omit<UsableToken, "holder" | "used">) => boolean): readonly UsableToken[];
-  versions(): readonly VersionReport[];
+  keptVersions(): readonly VersionReport[];
 }
 
 /** What is wrong already. It is cheap enough for checks that run every few seconds. */
@@ -90,7 +90,7 @@ function ofGoing(
   const staying = isForGood ? livingBolts(world, id) : boltsInService(world, id);
   // A drain tells the machines that check in where to go.
   const among = change === "drain" ? "offline" : "all";
-  const ownVersions = isForGood && isThisServer ? sources.versions().filter(({ row }) => row === null) : [];
+  const ownVersions = isForGood && isThisServer ? sources.keptVersions().filter(({ row }) => row === null) : [];
   const preview: ChangePreview = {
     ...noCost(change, world),
     boltName: name,
@@ -98,7 +98,7 @@ function ofGoing(
     strandedMachines: strandedMachines(world, sources, { staying, going: id }, among),
     ...harmedTokens(world, tokens, { staying, going: id }, isForGood),
     pins: change === "leave" || change === "remove" ? pinsTo(id, world) : [],
-    versions: keptNumbers(ownVersions),
+    versions: ownVersions.map(({ version }) => version),
   };
   // A successor gets the patterns and pins. Patterns mean nothing to a pair of standalone servers.
   const keepsNames = change === "hand-on" || world.config.mode === "standalone";
@@ -127,7 +127,7 @@ function ofOwnChange(
     ...harmedTokens(world, tokens, { staying: new Set(), going: self.id }, true),
     ...(change === "join" && {
       pins: pinsTo(self.id, world),
-      versions: keptNumbers(sources.versions()),
+      versions: sources.keptVersions().map(({ version }) => version),
       switching: unpausedMachines(self.id, world),
     }),
   };
@@ -171,10 +171,6 @@ function boltsInService(world: World, except: BoltId | null): Set<BoltId> {
 function pinsTo(bolt: BoltId, { roster }: World): string[] {
   const routing = roster.routing();
   return [...roster.view().pins.keys()].filter((hostname) => routing.pin(hostname)?.bolt === bolt).sort();
-}
-
-function keptNumbers(versions: readonly VersionReport[]): number[] {
-  return versions.flatMap(({ version, isHeld }) => (isHeld ? version : []));
 }
 
 function unpausedMachines(bolt: BoltId, world: World): number {

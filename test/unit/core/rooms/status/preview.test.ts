@@ -162,6 +162,12 @@ test("GR-9 an agent learns of a new bolt at its first check-in after the join", 
   expect(sizes()).toBe(2);
 });
 
+test("GR-7 a join names all kept versions, also beyond the first page of the history", () => {
+  const publishes = Array.from({ length: 210 }, (_, at) => `at: ${at + 1}s, do: publish, on: b1, says: v${at}`);
+  const verdict = played(publishes, "count: 1, each: {b1: {standalone: true, keep: 205}}");
+  expect(costs(verdict, "b1", "join")).toEqual({ versions: Array.from({ length: 205 }, (_, at) => `${210 - at}`) });
+});
+
 test("GR-7 founding ends tokens, and a join also ends versions and changes the machines that are not frozen", () => {
   const steps = [
     ...["a.b1.example.com", "b.b1.example.com", "c.example.org"].map(enroll),
@@ -181,4 +187,10 @@ test("GR-7 founding ends tokens, and a join also ends versions and changes the m
   const founding = { ...ending, owners: ["c.example.org"] };
   expect(costs(grown, "b1", "init")).toEqual(founding);
   expect(costs(grown, "b1", "join")).toEqual({ ...founding, versions: ["2", "1"], policy: ["2 machines"] });
+  const founded = played(
+    [...steps, "at: 20s, do: grow, bolt: b1", "at: 25s, do: found, on: b1", admit("30s", "b2")],
+    bolts.replace("1,", "2,"),
+  );
+  expect([costs(founded, "b1", "hand-on"), costs(founded, "b2", "hand-on")]).toEqual([{ versions: ["1"] }, {}]);
+  expect(costs(founded, "b1", "join")).toEqual({});
 });
