@@ -1,9 +1,9 @@
 /**
- * The playbook of docs/examples, with Debian's Ansible and the real packages. The admin is not root, neither on the
- * laptop nor on the servers, which Ansible reaches by ssh.
+ * The playbook of docs/examples, with Debian's Ansible, the newest one, and the real packages. The admin is not root,
+ * neither on the laptop nor on the servers, which Ansible reaches by ssh.
  */
 import { execFileSync } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -46,7 +46,20 @@ interface Run {
   readonly stopAt?: string;
 }
 
-async function siteOf(names: readonly string[]) {
+/** Where `.ci/unpack-ansible` has put it. */
+const newest = ".build/ansible";
+const hasNewest = existsSync(newest);
+if (!hasNewest) process.stderr.write("\n*** SKIPPED: the newest Ansible (.ci/unpack-ansible) was NOT tested ***\n\n");
+
+type Ansible = "Debian's" | "the newest";
+
+/** Declares a test for each Ansible. */
+function withEach(title: string, story: (ansible: Ansible) => Promise<void>): void {
+  test.skipIf(!canFollowGuides)(`with Debian's Ansible, ${title}`, longTest, () => story("Debian's"));
+  test.skipIf(!canFollowGuides || !hasNewest)(`with the newest Ansible, ${title}`, longTest, () => story("the newest"));
+}
+
+async function siteOf(ansible: Ansible, names: readonly string[]) {
   const site = new GuideSite(release, ["laptop", ...names]);
   for (const name of ["laptop", ...names]) {
     await site.setUp(name);
@@ -61,6 +74,8 @@ async function siteOf(names: readonly string[]) {
   disk.write("/srv/callback_plugins/interrupter.py", interrupter);
   // The machines have no terminals for ssh to allocate. Pipelining only saves time.
   disk.write("/srv/ansible.cfg", "[ssh_connection]\nusetty = false\npipelining = true\n");
+  if (ansible === "the newest") execFileSync("cp", ["-a", newest, disk.path("/srv/ansible")]);
+  const program = ansible === "the newest" ? "ansible/bin/python ansible/bin/ansible-playbook" : "ansible-playbook";
   laptop("dpkg -i /srv/vigocli_*.deb; rm /etc/sudoers.d/ada");
 
   /** Returns the messages, the recap and the exit code. All output, at its most verbose, is added to /srv/all.log. */
@@ -69,9 +84,9 @@ async function siteOf(names: readonly string[]) {
     disk.write("/srv/inventory.yml", stringify({ all: { vars: { ansible_become: true } }, bolts: { vars, hosts } }));
     const said = laptop(`cd /srv; code=0
       LANG=C.UTF-8 STOP_AT='${stopAt}' runuser -u ada -- setsid -w \\
-        ansible-playbook -vvv -i inventory.yml spanner.yml ${options} </dev/null >run.log 2>&1 || code=$?
+        ${program} -vvv -i inventory.yml spanner.yml ${options} </dev/null >run.log 2>&1 || code=$?
       cat run.log >> all.log
-      grep -E '^(ERROR|fatal|.WARNING|    "(msg|stderr)": "[^"])| : ok=' run.log || true; echo "exit $code"`);
+      grep -E '^(.?ERROR|fatal|.(DEPRECATION )?WARNING|    "(msg|stderr)": "[^"]|        "Warning: .*Next)| : ok=' run.log || true; echo "exit $code"`);
     if (process.env["VIGO_SHOW_GUIDES"] === "1") process.stdout.write(`# ${options}${stopAt}\n${said}\n`);
     return said;
   };
@@ -81,8 +96,8 @@ async function siteOf(names: readonly string[]) {
   return { site, laptop, play, statusOf, patternsAt };
 }
 
-test.skipIf(!canFollowGuides)("one run makes three bolts, a second nothing, and a fourth joins", longTest, async () => {
-  const { site, laptop, play, statusOf, patternsAt } = await siteOf([...three, "south", "mail1"]);
+withEach("one run makes three bolts, a second nothing, and a fourth joins", async (ansible) => {
+  const { site, laptop, play, statusOf, patternsAt } = await siteOf(ansible, [...three, "south", "mail1"]);
   const west = site.shellOf("west");
   const south = site.shellOf("south");
   expect(play({ hosts: { ...example.hosts, "south.example.com": {} } })).toMatch(/each its vigo_patterns.*exit 2$/su);
@@ -92,7 +107,7 @@ test.skipIf(!canFollowGuides)("one run makes three bolts, a second nothing, and 
 
   expect(play({ options: "-e ansible_pipelining=false" })).toMatch(/exit 0$/u);
   await expect.poll(() => west("vigocli spanner status --verify"), { interval: 1_000 }).toContain("are equal");
-  const patterns = { east: "web*.example.com", west: "cache*.example.com,db*.example.com", north: "app*.example.com" };
+  const patterns = { east: "", west: "cache*.example.com,db*.example.com", north: "app*.example.com" };
   expect(patternsAt("west")).toEqual(patterns);
   expect(laptop(`stat -c '%U %a' ${keys} ${keys}/*.key`)).toBe("ada 700\nada 600\nada 600");
 
@@ -141,8 +156,8 @@ test.skipIf(!canFollowGuides)("one run makes three bolts, a second nothing, and 
   await expect.poll(() => machine("cat /srv/greeting || true"), { interval: 1_000 }).toBe("hello");
 });
 
-test.skipIf(!canFollowGuides)("a run that is killed after any change can be repeated", longTest, async () => {
-  const { site, laptop, play, statusOf, patternsAt } = await siteOf(["east", "west"]);
+withEach("a run that is killed after any change can be repeated", async (ansible) => {
+  const { site, laptop, play, statusOf, patternsAt } = await siteOf(ansible, ["east", "west"]);
   const east = { "east.example.com": { vigo_patterns: "web*.example.com" } };
   const westWith = (vigo_patterns: string[]) => ({ "west.example.com": { vigo_patterns } });
   const interrupt = (hosts: Hosts, ...tasks: string[]): void => {
@@ -182,4 +197,50 @@ test.skipIf(!canFollowGuides)("a run that is killed after any change can be repe
   expect(patternsAt("west")).toEqual({ east: "web*.example.com", west: "app*.example.com,db*.example.com" });
   laptop(`rm -r ${keys}`);
   expect(play({ hosts: changed })).toMatch(/(?:changed=0 .*){2}exit 0$/su);
+});
+
+withEach("a server with machines grows into a spanner, and keeps all its names", async (ansible) => {
+  const { site, play, statusOf } = await siteOf(ansible, ["east", "west", "mail1"]);
+  const east = site.shellOf("east");
+  execFileSync("sh", ["-c", 'cp "$0"/vigosrv_*.deb "$1"', release, site.diskOf("east").path("/srv")]);
+  east(`dpkg -i /srv/vigosrv_*.deb; cd /srv/vigo/stacks; mkdir -p configcrates
+    echo '[{match: "*", crates: [greeting]}]' > envoys.vgo
+    for text in first second; do
+      echo "resources: [{file: /srv/greeting, content: $text}]" > configcrates/greeting.vgo
+      chown -R vigosrv: .; vigocli config publish --yes
+    done
+    vigocli envoys token create '*.example.com' --count 9 --ttl 30d --out /srv/token`);
+  const machine = site.shellOf("mail1");
+  const greeting = () => machine("cat /srv/greeting || true");
+  machine(bootstrapLine(east, "mail1.example.com"));
+  await expect.poll(greeting, { interval: 1_000 }).toBe("second");
+
+  const west = { "west.example.com": { vigo_patterns: "db*.example.com" } };
+  const narrow = { "east.example.com": { vigo_patterns: "web*.example.com" }, ...west };
+  const unowned = /^ {8}"Warning: .*no bolt owns .*mail1\.example\.com.* Next: /mu;
+  const checked = play({ hosts: narrow, options: "--check" });
+  expect(checked).toMatch(unowned);
+  expect(checked).toMatch(/exit 0$/u);
+  expect(east("cat /etc/vigo/server.yaml; ls /srv/vigo/license || true")).not.toMatch(/example-prod|authority/u);
+  const rest = { vigo_take_rest: true };
+  expect(play({ hosts: { "east.example.com": rest, "west.example.com": rest } })).toMatch(/One host may.*exit 2$/su);
+
+  const hosts = { "east.example.com": rest, ...west };
+  const said = play({ hosts });
+  expect(said).toMatch(/exit 0$/u);
+  expect(said).not.toMatch(unowned);
+  expect(said).not.toMatch(/DEPRECATION|reserved name/u);
+  const renewals = [...said.matchAll(/^ {8}"Warning: .* Next: .*`(vigocli envoys token renew \w+)`/gmu)];
+  expect(renewals).toHaveLength(1);
+  expect(statusOf("west").bolts).toHaveLength(2);
+  expect(play({ hosts })).toMatch(/(?:changed=0 .*){2}exit 0$/su);
+
+  east(`${renewals[0]?.[1]} --out /srv/renewed`);
+  for (const [name, bolt] of Object.entries({ mail2: "east", db1: "west" })) {
+    const enroll = `vigo enroll --root /srv/${name} --hostname ${name}.example.com --token`;
+    machine(`mkdir /srv/${name}; ${enroll} ${east("cat /srv/renewed")}`);
+    expect(east(`vigocli envoys token uses "$(cat /srv/renewed)"`)).toMatch(new RegExp(`^${name}.* ${bolt}$`, "mu"));
+  }
+  east("vigocli config rollback 1 --yes");
+  await expect.poll(greeting, { interval: 1_000 }).toBe("first");
 });

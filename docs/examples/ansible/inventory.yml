@@ -5,7 +5,8 @@ bolts:
     vigo_package: vigosrv_*_amd64.deb
   hosts:
     east.example.com:
-      vigo_patterns: "web*.example.com"
+      # This bolt serves every hostname that the patterns of the others leave.
+      vigo_take_rest: true
     west.example.com:
       vigo_patterns: ["db*.example.com", "cache*.example.com"]
     north.example.com:

@@ -17,15 +17,25 @@
     is_new: "{{ inventory_hostname not in admitted | map(attribute='host') }}"
     # This list holds the spanner that the keys belong to, once it is founded.
     recorded: "{{ [lookup('file', key_folder ~ '/genesis')] if (key_folder ~ '/genesis') is exists else [] }}"
+    claims: >-
+      --patterns {{ [vigo_patterns | default([])] | flatten | join(',') | quote }}
+      {% if vigo_take_rest is defined %} {{ '--take-rest' if vigo_take_rest else '--no-take-rest' }} {% endif %}
+    # vigocli prints each warning on one line, and may add its remedy on the next.
+    warning_form: "(?m)^Warning: .*(?:\\n  Next: .*)?"
+    first_warnings: "{{ prepared.stderr | default('') | regex_findall(warning_form) }}"
 
   tasks:
     - name: Check the inventory
       ansible.builtin.assert:
         that:
-          - vigo_spanner_id is defined and vigo_patterns is defined
-          - vigo_patterns is sequence and vigo_patterns is not mapping
+          - vigo_spanner_id is defined and (vigo_patterns is defined or vigo_take_rest | default(false) is true)
+          - vigo_patterns | default([]) is sequence and vigo_patterns | default([]) is not mapping
+          - vigo_take_rest | default(false) is boolean
+          - groups.bolts | map('extract', hostvars) | selectattr('vigo_take_rest', 'defined') | selectattr('vigo_take_rest') | list | length < 2
           - groups.bolts | map('extract', hostvars, 'vigo_spanner_id') | select('defined') | unique | length == 1
-        fail_msg: Give all hosts the same vigo_spanner_id, and each its vigo_patterns, as a text or a list.
+        fail_msg: >-
+          Give all hosts the same vigo_spanner_id, and each its vigo_patterns, as a text or a list.
+          One host may have vigo_take_rest: true instead, or as well.
         quiet: true
       any_errors_fatal: true
 
@@ -80,7 +90,7 @@
     - name: Rule out a second spanner and a second authority
       ansible.builtin.fail:
         msg: "{{ obstacle }}"
-      when: obstacle | length > 0
+      when: obstacle | default("", true) | length > 0
       run_once: true
       vars:
         obstacle: >-
@@ -105,8 +115,9 @@
 
     - name: Check the server's release
       ansible.builtin.fail:
-        msg: This playbook needs vigosrv 0.4.0 or later. Upgrade this host, or leave it out with --limit.
-      when: "'phase' in own.status and own.status.version | default('0') is version('0.4', '<')"
+        msg: This playbook needs vigosrv {{ needed }}.0 or later here. Upgrade this host, or leave it out with --limit.
+      vars: { needed: "{{ '0.5' if vigo_take_rest is defined else '0.4' }}" }
+      when: "'phase' in own.status and own.status.version | default('0') is version(needed | string, '<')"
 
     - name: Say which hosts a real run would add
       ansible.builtin.debug:
@@ -141,7 +152,7 @@
         - name: Compare its authority with that of the other hosts
           ansible.builtin.fail:
             msg: "{{ key_folder }}/authority.key has not licensed the other hosts. Put their authority's key there."
-          when: authorities and (issued.stdout | from_json).authority not in authorities
+          when: authorities | length > 0 and (issued.stdout | from_json).authority not in authorities
         - name: Install the license
           ansible.builtin.shell: |
             set -e; folder=$(mktemp -d); trap 'rm -r "$folder"' EXIT
@@ -150,16 +161,25 @@
             vigocli license install "$folder/license" --authority "$folder/authority"
 
     - name: Write the settings
-      ansible.builtin.command: >-
-        vigocli spanner prepare --spanner-id {{ vigo_spanner_id | quote }} -o json
-        --patterns {{ [vigo_patterns] | flatten | join(',') | quote }}
+      # A check installs no license, and the dry run needs one. So it gets a key that is thrown away.
+      ansible.builtin.shell: >-
+        {% if is_unlicensed %} set -e; keys=$(mktemp -d); trap 'rm -r "$keys"' EXIT;
+        vigocli spanner keygen --out "$keys" > /dev/null 2>&1; {% endif %}
+        vigocli spanner prepare --spanner-id {{ vigo_spanner_id | quote }} -o json {{ claims }}
+        {% if is_unlicensed %} --authority-key "$keys/authority.key" {% endif %}
         {% if is_new and vigo_name is defined %} --name {{ vigo_name | quote }} {% endif %}
         {% if is_new and vigo_hostname is defined %} --hostname {{ vigo_hostname | quote }} {% endif %}
         {% if ansible_check_mode %} --dry-run {% endif %}
+      vars: { is_unlicensed: "{{ ansible_check_mode and is_new and own.license.inForce.tier != 'commercial' }}" }
       register: prepared
       check_mode: false
       changed_when: prepared.rc == 0 and (prepared.stdout | from_json).changed
-      when: not (ansible_check_mode and is_new)
+      when: "'phase' in own.status"
+
+    - name: Show what these settings cost
+      ansible.builtin.debug:
+        msg: "{{ first_warnings | map('replace', '\n ', '') | list }}"
+      when: first_warnings | length > 0
 
     - name: Have a member claim its changed patterns
       ansible.builtin.command: vigocli config reload
@@ -205,9 +225,9 @@
           changed_when: false
         - name: Make an invite for that key alone
           ansible.builtin.command: >-
-            vigocli spanner bolt invite --ttl 1h --for {{ joiner.key | quote }} --name {{ joiner.name | quote }}
-            --patterns {{ joiner.patterns | join(',') | quote }}
-          vars: { joiner: "{{ identity.stdout | from_json }}" }
+            vigocli spanner bolt invite --ttl 1h --for {{ newcomer.key | quote }} --name {{ newcomer.name | quote }}
+            --patterns {{ newcomer.patterns | join(',') | quote }}
+          vars: { newcomer: "{{ identity.stdout | from_json }}" }
           delegate_to: "{{ sponsor }}"
           register: invite
           # A join that broke off after the admission goes on with the invite that the earlier run has kept.
@@ -219,6 +239,7 @@
           no_log: true
         - name: Join the spanner
           ansible.builtin.command: vigocli spanner bolt join --code-file /etc/vigo/invite
+          register: joined
           throttle: 1
         - name: Delete the invite
           ansible.builtin.file: { path: /etc/vigo/invite, state: absent }
@@ -226,3 +247,11 @@
         - name: Show the refusal, without the invite
           ansible.builtin.fail:
             msg: "{{ ansible_failed_result.stderr | default(ansible_failed_result.msg) }}"
+
+    - name: Show what else the founding or the join has cost
+      ansible.builtin.debug:
+        msg: "{{ further | map('replace', '\n ', '') | list }}"
+      vars:
+        entered: "{{ founded if inventory_hostname == sponsor else joined }}"
+        further: "{{ entered.stderr | default('') | regex_findall(warning_form) | reject('in', first_warnings) | list }}"
+      when: further | length > 0

@@ -22,6 +22,7 @@ interface Run {
   readonly env: NodeJS.ProcessEnv;
 }
 
+/** A `title` stands for all that begin with it. */
 const allowedSkips = [
   {
     file: "test/unit/adapters/crypto/public-vectors.test.ts",
@@ -31,6 +32,11 @@ const allowedSkips = [
     file: "test/unit/programs/agent/service.test.ts",
     title: "a machine without systemd says so",
     reason: "it needs a machine that was not started by systemd",
+  },
+  {
+    file: "test/machines/playbook.large.test.ts",
+    title: "with the newest Ansible, ",
+    reason: "only micromamba or another client for conda-forge can install that Ansible",
   },
 ];
 
@@ -68,7 +74,7 @@ function skipsOf({ testResults }: Report): { name: string; reason: string | unde
       .filter(({ status }) => status !== "passed" && status !== "failed")
       .map(({ title }) => ({
         name: `${path} > ${title}`,
-        reason: allowedSkips.find((one) => path.endsWith(`/${one.file}`) && (one.title ?? title) === title)?.reason,
+        reason: allowedSkips.find((one) => path.endsWith(`/${one.file}`) && title.startsWith(one.title ?? ""))?.reason,
       })),
   );
 }
