@@ -28,6 +28,10 @@ test("a question leads to its guide, a code to its row, and Back to the results"
   for (const [question, place] of Object.entries({
     "Which ports do I have to open in the firewall?": "#operating/server",
     "How do I roll back a bad change?": "#policy/history",
+    "add a bolt": "#operating/growing",
+    "split a bolt": "#operating/growing",
+    "merge two bolts": "#operating/growing",
+    "retire a bolt": "#operating/growing",
     "my disk is full": "#operating/disks",
     SOURCES_MISSING: "#reference/codes::sources_missing",
   })) {
