@@ -75,10 +75,14 @@ export function isSameFacts(a: PackedFacts | undefined, b: PackedFacts | undefin
 }
 
 /** The address of the default route, or else the only one. Of several others, any may be that of a bridge. */
+export function mainAddressAmong(routed: string, all: readonly string[]): string {
+  return routed === unknownFact && all.length === 1 && all[0] !== "" ? all.join() : routed;
+}
+
+/** Null if the machine has no main address. */
 export function mainAddressOf(facts: PackedFacts = untold): string | null {
-  const routed = ownFact(facts, "address");
-  const address = routed === unknownFact ? facts.addresses : routed;
-  return address === unknownFact || address === "" || address.includes(" ") ? null : address;
+  const address = mainAddressAmong(ownFact(facts, "address"), facts.addresses.split(" "));
+  return address === unknownFact || address === "" ? null : address;
 }
 
 /** The text of a fact that each machine has for itself. */
@@ -94,7 +98,7 @@ export interface OwnNames {
 
 export function ownNamesOf(given: PackedFacts | null | undefined): OwnNames | undefined {
   if (given?.host === undefined) return undefined;
-  return { nodename: ownFact(given, "nodename"), address: ownFact(given, "address") };
+  return { nodename: ownFact(given, "nodename"), address: mainAddressOf(given) ?? unknownFact };
 }
 
 interface ValueOfType extends Record<FactType, unknown> {

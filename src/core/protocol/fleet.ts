@@ -99,6 +99,21 @@ export interface Counters {
   readonly offline: number;
 }
 
+export type Sums = { -readonly [Name in keyof Counters]: number };
+
+/** Adds a machine to the counters that it belongs to, or takes it out of them. */
+export function countEnvoy(
+  sums: Sums,
+  { status, drift }: Pick<FleetRow, "status" | "drift">,
+  isOffline: boolean,
+  by: 1 | -1,
+): void {
+  sums.envoys += by;
+  sums[status === "no-data" ? "noData" : status] += by;
+  if (drift !== "none") sums[drift] += by;
+  if (isOffline) sums.offline += by;
+}
+
 export const noEnvoys: Counters = {
   envoys: 0,
   converged: 0,

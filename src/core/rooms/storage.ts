@@ -1,4 +1,4 @@
-/** Refusals because of a failed disk or an absent standby, the same for every room. */
+/** Refusals because of a failed disk or an absent standby, and the loss of a database: the same for every room. */
 import type { Refusal } from "../kernel/refusal.ts";
 import type { StoreFailure } from "../protocol/durable.ts";
 import { wallText } from "../kernel/time.ts";
@@ -56,4 +56,9 @@ export function failedLaterWrite(why: StoreFailure): Refusal {
     message: `A part of the change may be on disk, but the disk then took no more writes (${why}).`,
     next: "run `vigocli doctor` on the server. Once its disk is writable, repeat the command",
   };
+}
+
+/** What this server belonged to before it lost its database; undefined while it has one. */
+export function lostBelonging({ config, roster }: Pick<World, "config" | "roster">): World["config"]["former"] {
+  return roster.size() === 0 ? config.former : undefined;
 }

@@ -11,6 +11,7 @@ import { noPeers } from "../../protocol/pair.ts";
 import type { Phase } from "../../protocol/status.ts";
 import type { Roster } from "../../roster/roster.ts";
 import type { Belonging, World } from "../context.ts";
+import { lostBelonging } from "../storage.ts";
 
 /**
  * What the host must record beside the key; null while the key has never been on the roster. `phase` is that of the
@@ -27,8 +28,8 @@ export function belongingIn(roster: Pick<Roster, "view" | "profile">, self: Bolt
 
 /** Why this server serves nothing, and what helps; null unless it has lost its database. */
 export function whyLost({ config, roster }: Pick<World, "config" | "roster">): Refusal | null {
-  if (config.former === undefined || roster.size() > 0) return null;
-  const { was } = config.former;
+  const was = lostBelonging({ config, roster })?.was;
+  if (was === undefined) return null;
   const isSpanner = config.mode === "spanner";
   const group = isSpanner ? "a spanner" : "a pair";
   const past = { alone: "has run with this key before", member: `is a member of ${group}`, out: `was in ${group}` };

@@ -21,7 +21,7 @@ import { isStandalone } from "../../roster/view.ts";
 import type { CallId, RestoreView, RoomEvent, World } from "../context.ts";
 import { isDone, keyOf } from "../rollout-acts.ts";
 import type { Handlers, Room } from "../room.ts";
-import { failedWrite, whyNoWrites } from "../storage.ts";
+import { failedWrite, lostBelonging, whyNoWrites } from "../storage.ts";
 import { hold, refuseHeld } from "./held-orders.ts";
 import {
   restoreWrite,
@@ -135,7 +135,7 @@ export class Restore implements Room<RestoreContinuations, RestoreState> {
     }
     state.holdsOrders = state.saved?.state === "behind";
     state.startedMs = ctx.world.wallMs;
-    if (ctx.world.config.former !== undefined && ctx.world.roster.size() === 0) state.memory = "lost";
+    if (lostBelonging(ctx.world) !== undefined) state.memory = "lost";
     if (isBehind(state) || state.saved?.state === "alone") state.lookAt = ctx.world.now;
   }
 
@@ -163,8 +163,7 @@ export class Restore implements Room<RestoreContinuations, RestoreState> {
     if (unhalted.some((key) => !saved.unhalted.includes(key))) this.#save({ ...saved, unhalted }, ctx);
     const { waits, phase, links } = world;
     if (phase === "joining" || phase === "unadmitted") return;
-    const isOut = phase === "removed" || phase === "left" || !waits.hasPeers();
-    if (isOut || waits.hasCaughtUp((bolt) => this.#hasRowsOf(bolt, world))) state.memory = "whole";
+    if (!waits.hasPeers() || this.#hasNoMoreToLearn(world)) state.memory = "whole";
     else if (links.size === 0 && waits.isOverdue()) state.memory = "cut off";
   }
 
@@ -189,9 +188,7 @@ export class Restore implements Room<RestoreContinuations, RestoreState> {
   #next(saved: SavedRestore, world: World): SavedRestore {
     if (saved.state === "over") return saved;
     if (saved.state === "behind") {
-      const isOut = world.phase === "removed" || world.phase === "left";
-      const hasCaughtUp = world.waits.hasCaughtUp((bolt) => this.#hasRowsOf(bolt, world));
-      if (isOut || hasCaughtUp) return this.#moveOn(saved, "over", world);
+      if (this.#hasNoMoreToLearn(world)) return this.#moveOn(saved, "over", world);
       return world.waits.hasPeers() ? saved : this.#moveOn(saved, "alone", world);
     }
     if (this.#hasPublished(saved, world)) return this.#moveOn(saved, "over", world);
@@ -215,6 +212,11 @@ export class Restore implements Room<RestoreContinuations, RestoreState> {
     const sinceDone = policies.slice(policies.findLastIndex((one) => isDone(one, world)) + 1);
     const versions = [staged, ...sinceDone, this.#sources.versions().at(-1), rollout?.staged.candidate];
     return [...new Set(versions.flatMap((one) => (one === undefined || isDone(one, world) ? [] : [keyOf(one)])))];
+  }
+
+  #hasNoMoreToLearn(world: World): boolean {
+    const isOut = world.phase === "removed" || world.phase === "left";
+    return isOut || world.waits.hasCaughtUp((bolt) => this.#hasRowsOf(bolt, world));
   }
 
   #hasRowsOf(bolt: BoltId, { roster }: World): boolean {

@@ -3,6 +3,7 @@
  * one piece for each page of machines, and is valid JSON only with its last piece, so that no part passes for the whole.
  */
 import { BlockList, isIP } from "node:net";
+import { mainAddressAmong } from "../../../core/fleet-model/packed-facts.ts";
 import { append } from "../../../core/kernel/collections.ts";
 import { unknownFact, type FactValue } from "../../../core/policy/facts.ts";
 import type { VerbAnswer } from "../verbs.ts";
@@ -89,10 +90,10 @@ function isRemoteAddress(text: string): boolean {
   return family === 4 ? !/^(?:0|127|169\.254)\./u.test(text) : family === 6 && !local.check(text, "ipv6");
 }
 
-/** Where to connect. Of several addresses without a default route, any may be that of a bridge, so none is taken. */
+/** Where to connect. */
 function destinationOf({ hostname, facts }: InventoryHost, { connect }: InventoryStyle): string {
   const { address = unknownFact, addresses = [] } = facts ?? {};
-  const told = address === unknownFact && addresses.length === 1 ? addresses.join() : address;
+  const told = mainAddressAmong(address, addresses);
   return connect === "address" && isRemoteAddress(told) ? told : hostname;
 }
 

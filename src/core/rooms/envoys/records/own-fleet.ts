@@ -17,10 +17,10 @@ import { FleetHistory, type HistoryImage } from "../../../fleet-model/fleet-hist
 import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
 import { FleetTree, type RowChange } from "../../../fleet-model/fleet-tree.ts";
 import type { PackedFacts } from "../../../fleet-model/packed-facts.ts";
-import type { Drift, EnvoyStatus, Health } from "../../../fleet-model/run.ts";
+import type { Health } from "../../../fleet-model/run.ts";
 import type { EnvoyId } from "../../../kernel/id.ts";
 import type { Micros } from "../../../kernel/time.ts";
-import { noEnvoys, type Counters, type FleetHead } from "../../../protocol/fleet.ts";
+import { countEnvoy, noEnvoys, type Counters, type FleetHead, type Sums } from "../../../protocol/fleet.ts";
 
 /** The own fleet as plain state. */
 export interface OwnFleetState {
@@ -153,19 +153,9 @@ export function headOf({ version, tree }: FleetHistory): FleetHead {
   return { version: version.version, root: tree.root() };
 }
 
-const statusFields = {
-  "no-data": "noData",
-  converged: "converged",
-  degraded: "degraded",
-  failed: "failed",
-} as const satisfies Readonly<Record<EnvoyStatus, keyof Counters>>;
-const driftFields = { none: null, changed: "changed", diverged: "diverged" } as const satisfies Readonly<
-  Record<Drift, keyof Counters | null>
->;
-
 /** Numbers of served envoys by status, kept up with each change and never counted again from scratch. */
 export class StatusCounts {
-  readonly #counts: { -readonly [Field in keyof Counters]: number } = { ...noEnvoys };
+  readonly #counts: Sums = { ...noEnvoys };
   #snapshot: Counters | null = null;
 
   /** `by`: 1 for an envoy with this status, -1 for one that no longer has it. */
@@ -173,12 +163,7 @@ export class StatusCounts {
     { health, isOffline }: { readonly health: Pick<Health, "status" | "drift">; readonly isOffline: boolean },
     by: 1 | -1,
   ): void {
-    const counts = this.#counts;
-    counts.envoys += by;
-    counts[statusFields[health.status]] += by;
-    const drift = driftFields[health.drift];
-    if (drift !== null) counts[drift] += by;
-    if (isOffline) counts.offline += by;
+    countEnvoy(this.#counts, health, isOffline, by);
     this.#snapshot = null;
   }
 

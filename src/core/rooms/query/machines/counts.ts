@@ -6,7 +6,7 @@ import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
 import { Chunk, type FleetTree } from "../../../fleet-model/fleet-tree.ts";
 import { append, memoized } from "../../../kernel/collections.ts";
 import type { BoltId } from "../../../kernel/id.ts";
-import { noEnvoys, type Counters } from "../../../protocol/fleet.ts";
+import { countEnvoy, noEnvoys, type Counters, type Sums } from "../../../protocol/fleet.ts";
 import type { OpenMove } from "../../../protocol/moving.ts";
 import type { StatusReport } from "../../../protocol/status.ts";
 import type { UnservedReport } from "../../../protocol/unserved.ts";
@@ -54,8 +54,6 @@ export function correctedCounts(listing: Listing, world: World): ListedCounts {
   };
 }
 
-type Sums = Record<keyof Counters, number>;
-
 function countersWithout({ chunks }: FleetTree, rows: readonly FleetRow[]): Counters {
   const sums = { ...noEnvoys };
   for (const chunk of chunks) add(sums, countersIn(chunk), 1);
@@ -64,12 +62,8 @@ function countersWithout({ chunks }: FleetTree, rows: readonly FleetRow[]): Coun
 }
 
 const countersIn = memoized(({ rows }: Chunk): Counters => {
-  const counters: Sums = { ...noEnvoys, envoys: rows.length };
-  for (const { status, drift, reachability } of rows) {
-    counters[status === "no-data" ? "noData" : status]++;
-    if (drift !== "none") counters[drift]++;
-    if (reachability === "offline") counters.offline++;
-  }
+  const counters: Sums = { ...noEnvoys };
+  for (const row of rows) countEnvoy(counters, row, row.reachability === "offline", 1);
   return counters;
 });
 
