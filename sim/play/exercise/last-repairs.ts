@@ -4,6 +4,8 @@
  */
 import { checksOf } from "../../world/doctor.ts";
 import { epochMs } from "../../world/clock.ts";
+import { isDryRun, outcomeOf } from "../../promises/history.ts";
+import type { Scene } from "../../promises/judge.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { enrolledAs } from "../../promises/repaired/spanner.ts";
 import type { Exercise } from "./exercise.ts";
@@ -80,12 +82,34 @@ function mendPolicy(exercise: Exercise): void {
   const { members, scene } = exercise.spanner;
   const listAt = (server: SimProcess): WrittenList | undefined =>
     authorsOf(scene.world).listOf(server.servedPolicy()?.signing?.lists.at(-1));
+  // An owner whose new list was pinned, and whose release of it was refused, repeats the command.
+  const stuck = members.find((one) => lacksRelease(one, scene));
+  if (stuck !== undefined) {
+    exercise.order({ do: "set-authors", on: stuck.name, keys: ["anna", "bob"], need: 1, anew: true });
+    exercise.await(() => (lacksRelease(stuck, scene) ? `${stuck.name} does not serve its new list of authors` : null));
+  }
   const signers = members.filter((one) => (listAt(one)?.need ?? 0) > 0);
   const [signer] = bestPublishers(signers, members);
   const others = signer === undefined ? [] : members.filter((one) => listAt(one) !== listAt(signer));
   if (others.length > 0)
     publish(exercise, signer, () => others.forEach(({ name: on }) => exercise.play({ do: "reset-authors", on })));
   else if (scene.world.harms.all.length > 0) publish(exercise);
+}
+
+/** Whether the last list that was pinned at this server is in none of the releases that it serves. */
+function lacksRelease(server: SimProcess, { world, history }: Scene): boolean {
+  const { request } =
+    history.requests.findLast(
+      (sent) =>
+        sent.to === server &&
+        sent.request.type === "authors-reset" &&
+        outcomeOf(sent) !== "refused" &&
+        !isDryRun(sent.request),
+    ) ?? {};
+  const served = server.servedPolicy()?.signing?.lists ?? [];
+  return (
+    request?.type === "authors-reset" && !served.some((one) => authorsOf(world).listOf(one)?.hash === request.pin.list)
+  );
 }
 
 /** Of two machines with one hostname, one that is served stays. */
