@@ -1,6 +1,6 @@
 /** The releases that a scenario can name. */
 import { z } from "zod";
-import type { OwnNames } from "../../src/core/roster/rest.ts";
+import type { ClaimedNames } from "../../src/core/roster/rest.ts";
 
 /** The release that `downgrade` means unless it names one. */
 export const oldestRelease = "ab8d57b0";
@@ -40,6 +40,6 @@ export function isBefore030(release: ReleaseName): boolean {
 }
 
 /** An earlier release does not start with `take_rest` in its server.yaml, so the operator leaves it out. */
-export function readableBy<Config extends OwnNames>(release: ReleaseName, config: Config): Config {
+export function readableBy<Config extends ClaimedNames>(release: ReleaseName, config: Config): Config {
   return release === "current" ? config : { ...config, takesRest: undefined };
 }

@@ -204,7 +204,8 @@ export class OrdersJudge implements Judge {
     const isFree = (one: string): boolean =>
       isValidPattern(one) && rivals.every(({ pattern }) => sharedHostname(one, pattern) === null);
     const isRestBarred =
-      world.installer?.isMixed() === true ||
+      world.installer !== null ||
+      world.processes.some(({ config }) => config.softwareVersion !== "simulated") ||
       this.#sights.lists().some((one) => one.all("rest").some(({ origin }) => origin !== server.id));
     if (!mayDiffer && patterns.every(isFree) && !(takesRest === true && isRestBarred))
       this.#scene.fail("P2", server, "does not claim the patterns of its server.yaml");

@@ -1,7 +1,7 @@
 /** P8: who owns a hostname, by trying every claim in the order of age (VI-15, VI-16, VI-22, VI-26, SB-14). */
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { RouteReport } from "../../../src/core/protocol/moves.ts";
-import type { OwnNames } from "../../../src/core/roster/rest.ts";
+import type { ClaimedNames } from "../../../src/core/roster/rest.ts";
 import { fits, isValidHostname, normalForm, sharedHostname } from "./globs.ts";
 import type { Seat } from "./member-list.ts";
 import { differences, stateOf, type Sight } from "./sights.ts";
@@ -42,7 +42,7 @@ function activeClaims(sight: Sight): Claim[] {
 }
 
 /** Whether a bolt has the patterns of these settings, and takes the rest if they say so. */
-export function hasClaimed({ claims, restSince }: Seat, { patterns, takesRest = false }: OwnNames): boolean {
+export function hasClaimed({ claims, restSince }: Seat, { patterns, takesRest = false }: ClaimedNames): boolean {
   return claims.map(({ pattern }) => pattern).join() === patterns.join() && takesRest === (restSince !== null);
 }
 

@@ -57,6 +57,11 @@ function hasTwoHistories({ scene }: Spanner, bolt: string | undefined): boolean 
 const hasRunTwice: Cause = ({ spanner, finding }) =>
   finding.title?.endsWith(" twice") === true && hasTwoHistories(spanner, finding.bolt);
 
+/** Only an upgrade ends that warning. */
+const isTooOld: Cause = ({ spanner, finding }) =>
+  finding.title?.endsWith(" is too old for the rest") === true &&
+  spanner.members.some(({ id, config }) => id === finding.bolt && /^0\.[0-4]\./u.test(config.softwareVersion));
+
 /** One finding stands for all conflicts and alarms, so each needs a cause of its own. */
 const explainsRoster: Cause = ({ spanner, server, status: { contested, alarms, foreign } }) => {
   const { processes, calm } = spanner.scene.world;
@@ -166,7 +171,7 @@ const hasChoosyPeer: Cause = ({ spanner }) => spanner.members.some(({ config }) 
 /** Each kind of check, by the name under which it is counted. */
 const causes: Readonly<Record<string, readonly [check: RegExp, ...Cause[]]>> = {
   peer: [/^(?:peer|drain of|disk of) /u, isGone],
-  bolt: [/^bolt /u, isGone, hasRunTwice],
+  bolt: [/^bolt /u, isGone, hasRunTwice, isTooOld],
   isolation: [/^(?:isolation|removals)$/u, isAlone],
   multicast: [/^multicast$/u, hearsNoMulticast],
   roster: [/^roster$/u, explainsRoster],

@@ -13,7 +13,7 @@ import type { SimProcess } from "../../world/process.ts";
 import type { SimWorld } from "../../world/world.ts";
 import { allEnvoys, envoyPageMax, type ReadSource } from "../../../src/core/protocol/envoys.ts";
 import type { PeerSettings } from "../../../src/core/protocol/pair.ts";
-import type { OwnNames } from "../../../src/core/roster/rest.ts";
+import type { ClaimedNames } from "../../../src/core/roster/rest.ts";
 import type { PlainFault } from "../fault-forms.ts";
 import type { Folders } from "../publish.ts";
 
@@ -54,7 +54,7 @@ export interface Successor {
   readonly consent: Uint8Array;
 }
 
-export type SettingChange = OwnNames | Pick<PeerSettings, "sync">;
+export type SettingChange = ClaimedNames | Pick<PeerSettings, "sync">;
 
 /** Steps pass a `Machine` on without looking into it. */
 export interface Operator<Machine = unknown> {

@@ -19,18 +19,18 @@ export const restPattern: Pattern = Object.freeze({
 });
 
 /** The hostnames that a bolt has, or asks for. */
-export interface OwnNames {
+export interface ClaimedNames {
   readonly patterns: readonly string[];
   readonly takesRest?: boolean | undefined;
 }
 
 /** The patterns, followed by the text of the rest if it is taken. */
-export function claimTexts({ patterns, takesRest }: OwnNames): readonly string[] {
+export function claimTexts({ patterns, takesRest }: ClaimedNames): readonly string[] {
   return takesRest === true ? [...patterns, restPattern.text] : patterns;
 }
 
 /** The reverse of `claimTexts`. */
-export function ownNamesOf(texts: readonly string[]): { patterns: readonly string[]; takesRest: boolean } {
+export function claimedNamesOf(texts: readonly string[]): { patterns: readonly string[]; takesRest: boolean } {
   return { patterns: texts.filter((text) => text !== restPattern.text), takesRest: texts.includes(restPattern.text) };
 }
 

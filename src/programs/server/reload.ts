@@ -8,7 +8,7 @@ import type { SignatureScheme } from "../../core/driver/keys.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { JournalOrder } from "../../core/protocol/journal.ts";
 import type { LicenseInForce } from "../../core/rooms/license/license-checks.ts";
-import { claimTexts, ownNamesOf } from "../../core/roster/rest.ts";
+import { claimTexts, claimedNamesOf } from "../../core/roster/rest.ts";
 import type { InstalledLicenses } from "../../adapters/license/license-files.ts";
 import type { Log, Loggers } from "../../adapters/os/log.ts";
 import { Refused } from "../../adapters/os/refused.ts";
@@ -147,7 +147,7 @@ export async function followLicense(options: ReloadOptions, active: ActiveSettin
     const id = inForce.value.license?.id ?? null;
     // A renewal by `spanner prepare` has the id of the license before it.
     if (id === license.id && inForce.value.expiresMs === license.expiresMs) return unchanged;
-    const names = ownNamesOf(options.monitor.standingPatterns() ?? claimTexts(config));
+    const names = claimedNamesOf(options.monitor.standingPatterns() ?? claimTexts(config));
     await reconfigure(options, { ...config, ...names }, tls, inForce.value);
     log.info(hasExpired ? "the license has ended, and another one is in force" : "another license is in force", { id });
     recordEvent(options.running, "license-switched", id ?? "the free tier");

@@ -16,7 +16,7 @@ import { parseHostname, type Hostname } from "../../pattern/hostname.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import type { LiveSettings } from "../../protocol/membership.ts";
 import { findBolt, ownName } from "../../roster/names.ts";
-import { claimTexts, restRefusal, restVersion, type OwnNames } from "../../roster/rest.ts";
+import { claimTexts, restRefusal, restVersion, type ClaimedNames } from "../../roster/rest.ts";
 import { pinLimit, type Claim, type Pin, type Rest, type SignedRow } from "../../roster/row.ts";
 import type { CallId, World } from "../context.ts";
 import { isOldBolt } from "../old-bolts.ts";
@@ -33,9 +33,9 @@ export function claimConfigured(room: MembershipRoom, ctx: MembershipContext): v
   const { world } = ctx;
   const { patterns, takesRest } = world.config;
   const wanted = { patterns, takesRest };
-  if (!claimsPatterns(world) || isSameClaim(wanted, ownNames(world))) return;
+  if (!claimsPatterns(world) || isSameClaim(wanted, ownClaim(world))) return;
   if (hasInheritedPatterns(world)) {
-    const detail = `${claimTexts(ownNames(world)).join(" ")}, although server.yaml says ${claimTexts(wanted).join(" ")}`;
+    const detail = `${claimTexts(ownClaim(world)).join(" ")}, although server.yaml says ${claimTexts(wanted).join(" ")}`;
     return ctx.note({ what: "patterns-inherited", detail });
   }
   queueRow(room.state, { type: "claim", call: null, wanted, settings: null });
@@ -50,7 +50,7 @@ function claimsPatterns(world: World): boolean {
 export function claimInUse(world: World): { readonly name: string; readonly patterns: readonly string[] } {
   const { name, patterns } = world.config;
   const isAmongOthers = isMember(world) && world.roster.view().admitted.length > 1;
-  return isAmongOthers ? { name: ownName(world), patterns: ownNames(world).patterns } : { name, patterns };
+  return isAmongOthers ? { name: ownName(world), patterns: ownClaim(world).patterns } : { name, patterns };
 }
 
 /** Handles a reload of server.yaml. Changed patterns are first written as a CLAIM; then all settings apply together. */
@@ -82,10 +82,10 @@ function isClaimPending({ logWriter }: MembershipState): boolean {
 }
 
 function needsClaim(settings: LiveSettings, world: World): boolean {
-  return !isSameClaim(settings, ownNames(world)) && !keepsInherited(settings, world);
+  return !isSameClaim(settings, ownClaim(world)) && !keepsInherited(settings, world);
 }
 
-function isSameClaim(a: OwnNames, b: OwnNames): boolean {
+function isSameClaim(a: ClaimedNames, b: ClaimedNames): boolean {
   return sameTexts(claimTexts(a), claimTexts(b));
 }
 
@@ -105,14 +105,14 @@ function keepsInherited(settings: LiveSettings, world: World): boolean {
   return isSameClaim(settings, world.config) && hasInheritedPatterns(world);
 }
 
-function ownNames(world: World): OwnNames & { readonly takesRest: boolean } {
+function ownClaim(world: World): ClaimedNames & { readonly takesRest: boolean } {
   const self = required(world.self, "a member has no key");
   const member = required(world.roster.view().byId.get(self), "a member is missing from its own view");
   return { patterns: member.patterns.map(({ pattern }) => pattern), takesRest: member.rest !== null };
 }
 
-function newClaimRefusal({ patterns, takesRest }: OwnNames, room: MembershipRoom, world: World): Refusal | null {
-  const own = ownNames(world);
+function newClaimRefusal({ patterns, takesRest }: ClaimedNames, room: MembershipRoom, world: World): Refusal | null {
+  const own = ownClaim(world);
   const fresh = patterns.filter((pattern) => !own.patterns.includes(pattern));
   return (
     patternsRefusal(patterns) ??
@@ -137,7 +137,7 @@ function whyNoRest(world: World): Refusal | null {
  */
 export function claimRows({ wanted }: ClaimOrder, claim: Claim, world: World): readonly (Claim | Rest)[] {
   const rest: Rest = { kind: "rest", takes: wanted.takesRest === true };
-  if (rest.takes === ownNames(world).takesRest) return [claim];
+  if (rest.takes === ownClaim(world).takesRest) return [claim];
   return rest.takes ? [rest, claim] : [claim, rest];
 }
 

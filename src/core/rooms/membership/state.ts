@@ -27,7 +27,7 @@ import type { RecoveryReplacement } from "../../protocol/recovery.ts";
 import type { Promote } from "../../protocol/pair.ts";
 import type { DiskState } from "../../protocol/disk.ts";
 import type { PauseRow } from "../../roster/pause-rows.ts";
-import type { OwnNames } from "../../roster/rest.ts";
+import type { ClaimedNames } from "../../roster/rest.ts";
 
 /** Bounds of the state; beyond them the answer is BUSY, or the oldest entry is forgotten. */
 export const membershipLimits = {
@@ -97,7 +97,7 @@ export type LogOrder =
   | {
       readonly type: "claim";
       readonly call: CallId | null;
-      readonly wanted: OwnNames;
+      readonly wanted: ClaimedNames;
       readonly settings: LiveSettings | null;
     }
   | {

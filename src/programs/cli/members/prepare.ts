@@ -23,7 +23,7 @@ import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { sameTexts } from "../../../core/kernel/collections.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import type { License } from "../../../core/rooms/license/terms.ts";
-import { claimTexts, restPattern, type OwnNames } from "../../../core/roster/rest.ts";
+import { claimTexts, restPattern, type ClaimedNames } from "../../../core/roster/rest.ts";
 import { attachMutation, showOutcome, withExample, type DryRunFields, type MutationOptions } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { localFingerprint, readLicenses } from "../server/license-commands.ts";
@@ -149,7 +149,7 @@ function withoutCatchAll(options: PrepareOptions, { patterns }: ServerConfig): P
   return { ...options, patterns: patterns.filter((pattern) => pattern !== "*") };
 }
 
-function hasPatterns(running: StatusJson | null, wanted: OwnNames): boolean {
+function hasPatterns(running: StatusJson | null, wanted: ClaimedNames): boolean {
   const own = running?.bolts.find(({ id }) => id === running.self);
   return own !== undefined && sameTexts(claimTexts(own).toSorted(), claimTexts(wanted).toSorted());
 }

@@ -17,7 +17,7 @@ import {
   type UsableToken,
 } from "../../../protocol/server-changes.ts";
 import { findBolt, ownName } from "../../../roster/names.ts";
-import { claimTexts, ownNamesOf } from "../../../roster/rest.ts";
+import { claimTexts, claimedNamesOf } from "../../../roster/rest.ts";
 import { isStandalone, type Member } from "../../../roster/view.ts";
 import type { World } from "../../context.ts";
 import { hasInheritedPatterns } from "../../membership/claim.ts";
@@ -114,7 +114,7 @@ function ofOwnChange(
 ): Costs {
   const view = world.roster.view();
   const { config } = world;
-  const supposed = patterns === null ? config : ownNamesOf(patterns);
+  const supposed = patterns === null ? config : claimedNamesOf(patterns);
   const isEntering = change === "join" ? view.members.length === 1 : isStandalone(view) && change !== "reload";
   if (!isEntering) {
     const isInherited = hasInheritedPatterns(world) && sameTexts(claimTexts(supposed), claimTexts(config));

@@ -18,13 +18,13 @@ import { parsePattern } from "../../../pattern/glob.ts";
 import { isHostname, type Hostname } from "../../../pattern/hostname.ts";
 import { overlap } from "../../../pattern/overlap.ts";
 import type { UnownedNames, UsableToken } from "../../../protocol/server-changes.ts";
-import { claimTexts, restPattern, type OwnNames } from "../../../roster/rest.ts";
+import { claimTexts, restPattern, type ClaimedNames } from "../../../roster/rest.ts";
 import { Routing } from "../../../roster/routing.ts";
 import type { Member } from "../../../roster/view.ts";
 import type { World } from "../../context.ts";
 
 /** What becomes of one member: it is out of the spanner, takes no envoys for a time, or claims other hostnames. */
-export type Supposed = "out" | "drained" | OwnNames;
+export type Supposed = "out" | "drained" | ClaimedNames;
 
 export const nothingUnowned: UnownedNames = { machines: [], groups: [], patterns: [] };
 
