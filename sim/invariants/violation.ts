@@ -1,6 +1,6 @@
 /** A violated oracle or expectation. */
 export interface Violation {
-  /** `I1` to `I24`, `P1` to `P11`, `R1` to `R6`, `bug`, `expect`, `strict` or `differs`. */
+  /** `I1` to `I24`, `P1` to `P11`, `R1` to `R6`, `O1` to `O4`, `bug`, `expect`, `strict` or `differs`. */
   readonly oracle: string;
   readonly atUs: number;
   /** The event in which it was found; 0 for a periodic check between two events. */
@@ -55,6 +55,10 @@ export const oracleNames: ReadonlyMap<string, string> = new Map(
     R4: "no-going-back",
     R5: "no-unasked-waves",
     R6: "good-version-arrives",
+    O1: "harm-is-told",
+    O2: "groups-grow",
+    O3: "license-holds",
+    O4: "witnesses-count",
   }),
 );
 

@@ -1,5 +1,5 @@
 /**
- * A judge holds the product to one or more of the promises P1 to P11 and R1 to R6 (docs/concepts/promises.md). It is written from the manual,
+ * A judge holds the product to one or more of the promises P1 to P11, R1 to R6 and O1 to O4 (docs/concepts/promises.md). It is written from the manual,
  * and looks at bolts only as a user can: by answers, status, checks and check-ins. While the scenario runs it only
  * watches, so that it changes no event. It may ask questions of its own in the audit that follows.
  */
@@ -17,7 +17,10 @@ import type { LimitationId } from "../invariants/gen/limitations.ts";
 import type { History, SentRequest } from "./history.ts";
 import type { Struck } from "./struck.ts";
 
-export type PromiseId = `P${1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11}` | `R${1 | 2 | 3 | 4 | 5 | 6}`;
+export type PromiseId =
+  | `P${1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11}`
+  | `R${1 | 2 | 3 | 4 | 5 | 6}`
+  | `O${1 | 2 | 3 | 4}`;
 
 /** The name of something that is judged only under a condition. */
 export type Assertion = `${PromiseId | "any:"} ${string}`;

@@ -9,6 +9,7 @@ import { enrollmentJudges } from "./enrollment/judges.ts";
 import { History, type SentRequest } from "./history.ts";
 import type { Audit, Judge, Reach, Scene } from "./judge.ts";
 import { memberJudges } from "./members/judges.ts";
+import { outcomeJudges } from "./outcomes/judges.ts";
 import { policyJudges } from "./policy/judges.ts";
 import { readJudges } from "./reads/judges.ts";
 import { searchJudge } from "./reads/searches.ts";
@@ -30,7 +31,7 @@ export class Model {
       surroundings.judges(`any: unless excused by a fault (${doubt})`, isJudged),
     );
     const scene = { ...surroundings, history: this.history, struck };
-    const subjects = [policyJudges, enrollmentJudges, memberJudges, readJudges, troubleJudges];
+    const subjects = [policyJudges, enrollmentJudges, memberJudges, readJudges, troubleJudges, outcomeJudges];
     const judges = [...subjects.flatMap((of) => of(scene)), searchJudge(scene)];
     this.scene = scene;
     this.#judges = judges;

@@ -7,7 +7,13 @@ import { parseHostname } from "../../src/core/pattern/hostname.ts";
 import type { Scenario, ScenarioEvent } from "./grammar.ts";
 import { numbered } from "./steps/step.ts";
 import { mostEvents } from "./rates.ts";
-import { isEphemeralPattern, nameWithId, tokenPatternOf, withoutTag } from "../../src/core/pattern/ephemeral.ts";
+import {
+  idPlaceholder,
+  isEphemeralPattern,
+  nameWithId,
+  tokenPatternOf,
+  withoutTag,
+} from "../../src/core/pattern/ephemeral.ts";
 
 /** A hostname with `{n}` for the numbers from 1 to `count`. */
 interface Series {
@@ -27,7 +33,7 @@ export class Hostnames {
       if (!("do" in step)) continue;
       if (step.do === "enrol-hosts") for (const hostname of step.hostnames) this.#add(hostname, 1);
       if (step.do === "make-token" && isEphemeralPattern(step.hostnames)) this.#add(step.hostnames, 1);
-      if (step.do === "enrol-with") this.#add(step.hostname, step.envoys);
+      if (step.do === "enrol-with" && step.hostname !== idPlaceholder) this.#add(step.hostname, step.envoys);
       if (step.do === "enrol") for (const on of step.on) this.#add(step.hostname.replaceAll("{name}", on), step.envoys);
     }
     const enrolled = this.#series.reduce((most, { count }) => Math.max(most, count), 0);
@@ -45,7 +51,8 @@ export class Hostnames {
   }
 
   has(name: string): boolean {
-    return this.#some((hostname) => hostname === name);
+    const sought = asInSeries(name);
+    return this.#some((hostname) => hostname === sought);
   }
 
   /** Whether a token has exactly these hostnames, with `{id}`. */
@@ -54,7 +61,7 @@ export class Hostnames {
   }
 
   hasMatch(pattern: string): boolean {
-    const parsed = parsePattern(pattern);
+    const parsed = parsePattern(asInSeries(pattern));
     if (!parsed.ok) return false;
     return this.#some((name) => {
       const hostname = parseHostname(name);
@@ -65,7 +72,9 @@ export class Hostnames {
   /** The first few hostnames of the first few series, from which a correction can be suggested. */
   examples(): string[] {
     return this.#series.slice(0, 20).flatMap(({ hostname, count }) => {
-      return Array.from({ length: Math.min(count, 21) }, (_, at) => numbered(hostname, at + 1));
+      return Array.from({ length: Math.min(count, 21) }, (_, at) =>
+        numbered(hostname, at + 1).replace("0-0", idPlaceholder),
+      );
     });
   }
 
@@ -81,6 +90,12 @@ export class Hostnames {
       return false;
     });
   }
+}
+
+/** A program that drives a run knows the real names of ephemeral machines. Here one name stands for all of a token. */
+function asInSeries(name: string): string {
+  const pattern = tokenPatternOf(name);
+  return pattern === null ? name : nameWithId(withoutTag(pattern), "0-0");
 }
 
 /** The agents of the run whose current hostname matches. */

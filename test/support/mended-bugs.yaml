@@ -308,3 +308,30 @@ standby:
     in: src/core/rooms/envoys/ephemeral/giving-way.ts
     replace: "if (!canForget(world) || !isSettled(room, world)) return false;"
     with: return false;
+
+outcomes:
+  one-machine-speaks-for-the-base:
+    bug: A first boot is excused by the failure of any one older machine.
+    in: src/core/rooms/rollouts/first-boots.ts
+    replace: 2 * count > older.length
+    with: count > 0
+  signed-off-machines-fill-the-token:
+    bug: A machine that has signed off holds its place in the token's count while its record is kept.
+    in: src/core/rooms/envoys/ephemeral/giving-way.ts
+    replace: "[...offline].filter((envoy) => hasSignedOff(room, envoy))"
+    with: "[...offline].slice(0, 0)"
+  signed-off-machines-fill-the-license:
+    bug: A machine that has signed off holds its seat in the license while its record is kept.
+    in: src/core/rooms/license/licensing.ts
+    replace: world.counters.envoys - this.#envoys.signedOff()
+    with: world.counters.envoys
+  aggregate-skips-stale-bolts:
+    bug: An aggregate license leaves out bolts that are stale, so each side of a split can fill the whole license.
+    in: src/core/rooms/license/licensing.ts
+    replace: const others = reports.filter(({ id }) => id !== world.self);
+    with: const others = reports.filter(({ id, marks }) => id !== world.self && !marks.includes("stale"));
+  promote-ignores-witnesses:
+    bug: A standby that alone is cut off from its primary is promoted, although other bolts report that they are connected to it.
+    in: src/core/rooms/membership/promote.ts
+    replace: id === target && linkUp),
+    with: id === target && linkUp === null),

@@ -21,6 +21,7 @@ export const limitations = {
   "misplaced-by-own-roster": "bolts with different rosters differ on who is misplaced",
   "machines-never-announced": "bolts differ on machines that a dead bolt never announced",
   "machine-in-no-copy": "a machine of a lost bolt is in no copy",
+  "dead-machine-keeps-place": "an ephemeral machine that was killed can keep its replacement out",
   "removal-unheard": "a bolt has not yet heard of a removal, a revocation or its own use of a token",
   "removal-lost": "a removal, a revocation or a use of a token is lost with every disk that held it",
   "removal-undone-by-cut": "a cut with a time undoes a removal that was ordered elsewhere",

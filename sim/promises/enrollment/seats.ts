@@ -7,6 +7,9 @@ import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import type { EnrollingMachine } from "./machines.ts";
 
+/** A machine that had signed off has its seat again by this time after its check-in. */
+const returnsWithinUs = 35_000_000;
+
 interface Stay {
   readonly machine: EnrollingMachine;
   readonly at: SimProcess;
@@ -36,11 +39,10 @@ export class Seats {
     const { nowUs } = this.#scene.world.loop;
     const last = this.#current.get(machine);
     const isSame = last?.at === at && last.restores === at.disk.restores && isSamePlacement(last.placement, placement);
+    const { departures } = machine.envoy;
     const stay =
-      isSame && machine.envoy.departures.forgottenUs() <= last.lastServedUs
-        ? last
-        : this.#begin(machine, at, placement, Infinity);
-    stay.firstServedUs = Math.min(stay.firstServedUs, nowUs);
+      isSame && !departures.hasAnySince(last.lastServedUs + 1) ? last : this.#begin(machine, at, placement, Infinity);
+    stay.firstServedUs = Math.min(stay.firstServedUs, nowUs + (departures.signedOffUs() < 0 ? 0 : returnsWithinUs));
     stay.lastServedUs = nowUs;
   }
 

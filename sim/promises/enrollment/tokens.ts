@@ -45,7 +45,7 @@ function isFor(pattern: string, hostname: string): boolean {
 
 /** A token with {id} counts a machine only where it is now. */
 export function isStillThere({ world }: GroundTruth["scene"], { machine, sinceUs }: Use): boolean {
-  return machine.envoy.departures.forgottenUs() < 0 && !world.calm.had("move", { fromUs: sinceUs, toUs: Infinity });
+  return !machine.envoy.departures.hasAnySince(0) && !world.calm.had("move", { fromUs: sinceUs, toUs: Infinity });
 }
 
 export class Tokens {

@@ -66,7 +66,8 @@ export class GivingWay implements Judge {
   #groupAt(server: SimProcess, { enrollment }: SimEnvoy): SimEnvoy[] {
     return server.disk.saved().envoys.flatMap(({ record: { envoy, state } }) => {
       const one = state.type === "held" || state.type === "granted" ? this.#scene.world.envoyById(envoy) : undefined;
-      return one?.enrollment.token.message.pattern === enrollment.token.message.pattern ? one : [];
+      if (one === undefined || this.#visits.at(server).get(one)?.reply === "left") return [];
+      return one.enrollment.token.message.pattern === enrollment.token.message.pattern ? one : [];
     });
   }
 

@@ -121,15 +121,19 @@ export class FirstBoots implements RolloutJudge {
     return lasting.every(([id]) => earlier.some(({ everFailed }) => everFailed.has(id)));
   }
 
-  /** Whether an older machine of its role and bolt has failed in the same resources since before the rollout. */
+  /** Whether all older machines of its role and bolt have failed in the same resources since before the rollout. */
   #failsOnBaseToo({ rollout, course, server }: Boot): boolean {
     const { courses } = this.#sources;
     const failed = [...(course.stints[0]?.everFailed ?? [])];
-    return courses.all().some((one) => {
-      const isSteady = one.service?.by === server && courses.steadyUs(one) > this.#nowUs - rollout.startedUs;
+    const older = courses
+      .all()
+      .filter((one) => one.role === course.role && one.service?.by === server && one.bornUs < rollout.startedUs);
+    const failsToo = (one: Course): boolean => {
+      const isSteady = courses.steadyUs(one) > this.#nowUs - rollout.startedUs;
       const isOld = one.stints.every(({ failing }) => failed.every((id) => failing.has(id)));
-      return one.role === course.role && isSteady && isOld && !one.hasRefused && rollout.wasFailing(one) === true;
-    });
+      return isSteady && isOld && !one.hasRefused && rollout.wasFailing(one) === true;
+    };
+    return older.length > 0 && older.every(failsToo);
   }
 
   /** On an ordinary day, a new machine gets the base only if something speaks against a first boot. */

@@ -248,7 +248,10 @@ export class Told implements RolloutJudge {
     });
     const sumOf = (count: "applied" | "healthy" | "failed"): number => waves.reduce((sum, one) => sum + one[count], 0);
     const old = stints.filter(({ isOld }) => isOld).length;
-    const undone = changed.filter((course) => course.envoy.machine.hasUndone && !rollout.stintOf(course)).length;
+    // A machine that has failed its first boot runs the base, and still counts against the version.
+    const undone = changed.filter(
+      (course) => (course.envoy.machine.hasUndone || rollout.isFirstBoot(course)) && !rollout.stintOf(course),
+    ).length;
     if (sumOf("applied") < old || sumOf("applied") > stints.length + undone)
       return fail(`counts ${sumOf("applied")} machines as applied, of ${old} to ${stints.length}`);
     const sick = stints.filter(({ isOld, failingSinceUs }) => isOld && (failingSinceUs ?? Infinity) < oldUs).length;

@@ -224,7 +224,9 @@ function roleLines({ state, substitutes = [], went, withoutFirstBoot }: RolloutJ
   return [
     substitutes.map(({ lost, substitute }) => `${lost} went away, and ${substitute} took its place.`),
     went === undefined ? [] : `${countText(went, "ephemeral machine")} went away after getting the version.`,
-    untried === undefined ? [] : `No first boot on this version was seen for ${untried.join(", ")}.`,
+    untried === undefined
+      ? []
+      : `The version is untried at first boot for ${untried.join(", ")}: no new machine came, or it failed as on the base.`,
   ].flat();
 }
 

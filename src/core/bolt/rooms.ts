@@ -198,6 +198,7 @@ export class Rooms {
     this.newcomers = new Newcomers(states.newcomers, this.envoys.rows, this.envoys.runs(world).failedAndGone);
     const peers: PeerReports = {
       seatsAt: (bolt) => this.newcomers.seatsAt(bolt),
+      signedOffAt: (bolt, now) => this.newcomers.signedOffAt(bolt, now),
       reports: (now) => this.gossip.reports(now).map((report) => this.query.withLastKnown(report, now)),
       clocksMs: (now) => this.gossip.clocksMs(now),
     };

@@ -42,6 +42,7 @@ const cases: [id: LimitationId, scenario: string, second?: number][] = [
   ["key-used-twice", "gossip/cloned-identity"],
   ["run-expires-early", "limits/a-run-expires-by-a-clock-that-was-behind", 35],
   ["old-bolt-ignores-rest", "releases/the-rest-waits-for-every-bolt", 105],
+  ["dead-machine-keeps-place", "limits/killed-machines-keep-their-places-after-a-failover"],
   ["leave-forgotten", "found/membership/all-bolts-forget-a-leave"],
 ];
 

@@ -47,6 +47,8 @@ export interface ForgottenCounts {
 export interface PeerReports {
   /** The seats that are taken at a bolt, with the envoys that it expects; 0 if it expects none. */
   seatsAt(bolt: BoltId): number;
+  /** The machines of a linked bolt that have signed off. Its counts have them, and they hold no seat. */
+  signedOffAt(bolt: BoltId, world: World): number;
   reports(world: World): readonly Omit<BoltReport, "rowsAgeMs">[];
   /** What the clocks of the peers that are not stale show now. */
   clocksMs(world: World): readonly number[];
@@ -56,6 +58,8 @@ export interface PeerReports {
 export interface ExpectedEnvoys {
   /** The number of envoys that hold a seat here and are not in this bolt's fleet. */
   expected(world: World): number;
+  /** The number of envoys in this bolt's fleet that have signed off, and so hold none. */
+  signedOff(): number;
 }
 
 type LicensingContext = RoomContext<LicenseContinuations>;
@@ -169,7 +173,7 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
     const { config, wallMs, clockMs } = world;
     const reports = config.licenseMode === "aggregate" ? this.#peers.reports(world) : this.#partners(world);
     const self = world.self ?? ("" as BoltId);
-    const { envoys } = world.counters;
+    const envoys = Math.max(0, world.counters.envoys - this.#envoys.signedOff());
     const allowance = allowanceOf(this.#license(world));
     const others = reports.filter(({ id }) => id !== world.self);
     const bolts = [
@@ -186,7 +190,8 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
         const limit = this.#limits.get(id)?.nodes ?? null;
         const isSilent = whyGone(id, world) !== null || (ageMs ?? 0) >= staleAfterMs;
         const takenOver = isSilent && counters.envoys > 0 ? this.#takenOverFrom(id, world) : 0;
-        return countBolt({ bolt: id, name, envoys: counters.envoys, ageMs, isSelf: false, limit, takenOver });
+        const seated = Math.max(0, counters.envoys - this.#peers.signedOffAt(id, world));
+        return countBolt({ bolt: id, name, envoys: seated, ageMs, isSelf: false, limit, takenOver });
       }),
     ];
     const nowMs = Math.max(wallMs, medianMs(clockMs, this.#peers.clocksMs(world)));
@@ -201,8 +206,10 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
   #expectedElsewhere(others: readonly CountedBolt[], world: World): number {
     const gone = world.config.licenseMode === "aggregate" ? goneBolts(world) : [];
     let sum = 0;
-    for (const { bolt, envoys, limit } of others)
-      if (!gone.includes(bolt)) sum += Math.max(0, Math.min(this.#peers.seatsAt(bolt), limit) - envoys);
+    for (const { bolt, envoys, limit } of others) {
+      const seats = this.#peers.seatsAt(bolt) - this.#peers.signedOffAt(bolt, world);
+      if (!gone.includes(bolt)) sum += Math.max(0, Math.min(seats, limit) - envoys);
+    }
     for (const bolt of gone) {
       const unserved = Math.min(world.machines.unservedAt(bolt)?.size ?? 0, this.#limits.get(bolt)?.nodes ?? freeNodes);
       sum += Math.max(0, unserved - (others.find((one) => one.bolt === bolt)?.weighed ?? 0));

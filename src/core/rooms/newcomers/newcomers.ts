@@ -123,6 +123,11 @@ export class Newcomers implements Room<NoContinuations, NewcomersState> {
     return this.#state.reports.get(bolt)?.seats ?? 0;
   }
 
+  /** A bolt without a link may have forgotten them since, and have said so in a heartbeat. */
+  signedOffAt(bolt: BoltId, { links }: World): number {
+    return links.has(bolt) ? (this.#state.reports.get(bolt)?.signedOff ?? 0) : 0;
+  }
+
   complete(status: StatusReport, world: World): StatusReport {
     const failedAndGone = this.failedGroups(world).map(({ machines, last: { resource: _resource, ...last } }) => ({
       machines,

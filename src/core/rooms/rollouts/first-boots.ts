@@ -3,6 +3,7 @@
  * that the base made, and that the candidate has dropped.
  *
  *   a role has baked --a new machine's wave is open--> begun --a run has no new failure--> passed, and others may begin
+ *                                                      begun --it fails as the base does--> untried, and another may begin
  *                                                      begun --a failure outlasts the quick repeats--> suspect --> failed
  *
  * Only ephemeral machines are tried, since they come from one image. A permanent one often enrolls with a past of its own.
@@ -20,7 +21,7 @@ import type { Scene } from "./rollout.ts";
 import type { FailedBoot, RolloutsState } from "./state.ts";
 import { beginFirstBoot, inheritFailures } from "./transitions.ts";
 import type { Watch } from "./watch-state.ts";
-import { baselineFrom, isExcused } from "./watch.ts";
+import { areOldFailures, baselineFrom, isExcused } from "./watch.ts";
 
 const failedBootsMax = 256;
 
@@ -54,7 +55,7 @@ export function holdsFinish(watch: Watch, scene: Scene): boolean {
   return isTrialBoot(watch, scene) || (isOpen && watch.standing.is === "baking");
 }
 
-/** Lets first boots pass whose failures the base has too. Otherwise such a base would halt every version, and its own fix. */
+/** Excuses first boots whose failures the base has too. Otherwise such a base would halt every version, and its own fix. */
 export function excuseKnownFailures(scene: Scene, watches: readonly Watch[]): void {
   const { state, machines } = scene.room;
   const byRole = new Map<string | null, ReadonlySet<string>>();
@@ -70,7 +71,10 @@ export function excuseKnownFailures(scene: Scene, watches: readonly Watch[]): vo
   }
 }
 
-/** What has failed at a first boot on the base, or still fails there on an older machine, which outlasts a restart of this bolt. */
+/**
+ * What the role's last first boot on the base has failed in. A bolt forgets that when it restarts, so it is also what
+ * most older machines fail in now, and did on the base. One machine with a full disk says nothing about the base.
+ */
 function failingOnBase(
   { room, rollout, world }: Scene,
   { role, hostname }: Watch,
@@ -81,13 +85,17 @@ function failingOnBase(
   const boots = state.failedBoots.filter(
     (one) => one.role === role && one.fingerprint === base && !mayRepeat(one, world),
   );
-  const watched = watches.flatMap((one) => (one.role === role && !one.isNewcomer ? (one.baseline ?? []) : []));
-  const waiting = [...state.waiters].flatMap(([envoy, waiter]) => {
-    const isOnBase = waiter.isNewcomer !== true && machines.get(envoy)?.health.fingerprint === base;
-    const failed = isOnBase ? machines.failedResources(envoy) : null;
-    return failed !== null && waiter.role === role ? { failed } : [];
-  });
-  return new Set([...boots, ...watched, ...waiting].flatMap(({ failed }) => failed));
+  const older = [...watches, ...Array.from(state.waiters, ([envoy, waiter]) => ({ ...waiter, envoy }))].filter(
+    (one) => one.role === role && one.isNewcomer !== true && machines.get(one.envoy)?.isOffline === false,
+  );
+  const sharers = new Map<string, number>();
+  for (const one of older) {
+    const isOnBase = machines.get(one.envoy)?.health.fingerprint === base;
+    for (const id of machines.failedResources(one.envoy) ?? [])
+      if (isOnBase || ("baseline" in one && areOldFailures([id], one))) sharers.set(id, (sharers.get(id) ?? 0) + 1);
+  }
+  const shared = [...sharers].flatMap(([id, count]) => (2 * count > older.length ? id : []));
+  return new Set([...boots.flatMap(({ failed }) => failed), ...shared]);
 }
 
 /** The repeats take some time themselves. */

@@ -23,7 +23,7 @@ import { noRoles, type Roles } from "./state.ts";
 import { findSubstitutes, isUnprovedCanary, lacksSubstitute, reviewSubstitutes } from "./substitutes.ts";
 import { hasLasted, hasSilenceBudget } from "./suspects.ts";
 import { becomeAway, becomeFailed, becomeLost, liftTrouble } from "./transitions.ts";
-import { awaySince, type Watch } from "./watch-state.ts";
+import { awaySince, isTriedBoot, type Watch } from "./watch-state.ts";
 import { failsAnew, isExcused, isExempt, wasHurtEarlier } from "./watch.ts";
 
 /**
@@ -92,9 +92,9 @@ function hasJustGone(watch: Watch, scene: Scene): boolean {
 }
 
 /** A run may succeed on a new machine that does not work. The bakes of older machines say nothing about that. */
-function isSecondLostBoot({ firstBoot, role }: Watch, watches: readonly Watch[], ledger: Roles): boolean {
-  if (firstBoot === null || countsOf(ledger, role).booted > 0) return false;
-  return watches.some((one) => one.role === role && one.firstBoot !== null && one.standing.is === "lost");
+function isSecondLostBoot(watch: Watch, watches: readonly Watch[], ledger: Roles): boolean {
+  if (!isTriedBoot(watch) || countsOf(ledger, watch.role).booted > 0) return false;
+  return watches.some((one) => one.role === watch.role && isTriedBoot(one) && one.standing.is === "lost");
 }
 
 /** A first boot may include a reboot. If the machine stays away, the cloud's health check has probably ended it. */

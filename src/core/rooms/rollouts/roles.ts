@@ -13,7 +13,7 @@ import type { Hostname } from "../../pattern/hostname.ts";
 import { heededBolts, isReporting, otherBolts } from "./gate.ts";
 import type { Scene } from "./rollout.ts";
 import type { Roles, RolloutsState } from "./state.ts";
-import type { Watch } from "./watch-state.ts";
+import { isTriedBoot, type Watch } from "./watch-state.ts";
 import { failsAnew, isBaking, isInRole } from "./watch.ts";
 
 const namedMax = 10;
@@ -76,8 +76,8 @@ function countOwn(scene: Scene, watches: readonly Watch[]): Roles {
       baking: Number(isAboutToBake(watch, scene)),
       lost: Number(isLoss(watch)),
       vanished: Number(isLoss(watch) && !past.hasLeftWell),
-      boots: Number(firstBoot !== null && standing.is !== "lost"),
-      booted: Number(firstBoot === "passed" && (past.hasBaked || isAboutToBake(watch, scene))),
+      boots: Number(isTriedBoot(watch) && standing.is !== "lost"),
+      booted: Number(isTriedBoot(watch) && firstBoot === "passed" && (past.hasBaked || isAboutToBake(watch, scene))),
     });
   }
   return roles;

@@ -320,7 +320,7 @@ export function awaitRepeat(watch: Changing, detail: string): void {
   watch.detail = detail;
 }
 
-/** A first boot fails in resources that fail on the base too, so it has done as well as it could. */
+/** A first boot fails in resources that fail on the base too, so it says nothing about the version (`isTriedBoot`). */
 export function inheritFailures(pages: Pages, watch: Changing, baseline: Baseline): void {
   learnBase(pages, watch, "failing", baseline);
   watch.failure = null;

@@ -143,6 +143,11 @@ export function isHealthy({ standing }: Watch): boolean {
   return standing.is === "healthy";
 }
 
+/** Whether the machine tests the version at its first boot. One that fails as the base does leaves it untried. */
+export function isTriedBoot({ firstBoot, baseline }: Watch): boolean {
+  return firstBoot !== null && baseline === null;
+}
+
 export function troubleOf({ standing }: Watch): Trouble | null {
   if (standing.is === "failed") return standing.how;
   return standing.is === "silent" ? "silent" : null;

@@ -21,7 +21,7 @@ import * as refusals from "../refusals.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 import { whyNoRoom } from "./admission.ts";
 import { canForget, forget, isKept } from "./forgetting.ts";
-import { isOfflineEphemeral, mayBeWatchedElsewhere } from "./silence.ts";
+import { hasSignedOff, isOfflineEphemeral, mayBeWatchedElsewhere } from "./silence.ts";
 import { ofMs } from "../../../kernel/time.ts";
 
 export interface NoPlace {
@@ -50,9 +50,10 @@ export function makePlace(
   const isOfToken = (envoy: EnvoyId): boolean =>
     isHere(room, envoy) && room.ephemeral.machines.get(envoy)?.pattern === token.pattern;
   const isSeated = (envoy: EnvoyId): boolean => holdsSeat(room, envoy, world);
-  const going = [...room.ephemeral.deleting];
-  const freeing = going.filter(isSeated).length;
-  const byToken = (freed: number): Refusal | null => whyNoRoom(room, token, going.filter(isOfToken).length + freed);
+  const freeing = [...room.ephemeral.deleting].filter(isSeated).length;
+  let vacant: number | undefined;
+  const byToken = (freed: number): Refusal | null =>
+    whyNoRoom(room, token) && whyNoRoom(room, token, (vacant ??= placeless(room).filter(isOfToken).length) + freed);
   const byLicense = (freed: number): Refusal | null => (hasSeat ? null : world.license.refusal(freeing + freed));
   const noRoom = byToken(0);
   const noSeat = byLicense(0);
@@ -69,6 +70,12 @@ export function makePlace(
     (noRoom === null || isOfToken(envoy)) && (noSeat === null || isSeated(envoy));
   if (giveWay(room, helps, null, ctx)) return null;
   return { refusal, others: noRoom === null ? boltsWithDead(world) : [] };
+}
+
+/** The machines that are on record and hold no place: they are being forgotten, or have signed off and are kept. */
+function placeless(room: EnvoysRoom): EnvoyId[] {
+  const { deleting, offline } = room.ephemeral;
+  return [...new Set([...deleting, ...[...offline].filter((envoy) => hasSignedOff(room, envoy))])];
 }
 
 /** Frees a seat for a newcomer at a peer whose license counts this bolt's machines too. The reply waits for the disk. */
@@ -88,7 +95,7 @@ function giveWay(
   if (!canForget(world) || !isSettled(room, world)) return false;
   // The sweep that has found these has also counted them for the warning that many have vanished.
   for (const envoy of room.ephemeral.offline) {
-    if (!isOfflineEphemeral(room, envoy, world) || !helps(envoy)) continue;
+    if (!isOfflineEphemeral(room, envoy, world) || hasSignedOff(room, envoy) || !helps(envoy)) continue;
     if (mayBeWatchedElsewhere(room, envoy, world) || isKept(room, envoy, world)) continue;
     cover("an offline ephemeral machine gave way to a newcomer");
     forget(room, [envoy], ctx, { call });

@@ -45,12 +45,12 @@ test("WV-129 a failing first boot that the cloud ends is a failure, and no loss"
   expect(fleet.outcome().halts).toMatchObject([{ why: "failed", hostnames }]);
 });
 
-test("WV-129 what fails at first boot on the base too halts nothing", () => {
+test("WV-129 what fails at first boot on the base too halts nothing, and leaves the version untried", () => {
   const fleet = inLastWave(new GroupRollout({ "web.b1": 2 }, breaksBoots).publish({}, breaksBoots));
   const booted = fleet.boot("web");
   expect(fleet.outcome().state).toBe("finished");
   expect(areFailing(booted)).toEqual([true]);
-  expect(fleet.status.withoutFirstBoot).toBeUndefined();
+  expect(fleet.status.withoutFirstBoot).toEqual(["{id}.web.b1.example.com"]);
 });
 
 test("WV-129 the second new machine that goes after a good first run halts, however many old ones have baked", () => {

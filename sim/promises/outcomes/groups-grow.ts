@@ -1,0 +1,49 @@
+/**
+ * O2: a group that has fewer living machines than its token and license allow can grow within eight check-in intervals
+ * and two minutes, given a valid token and a bolt that it reaches and that can write.
+ */
+import type { SimEnvoy } from "../../world/envoy.ts";
+import { termsOf } from "../enrollment/license-terms.ts";
+import type { Judge, Scene } from "../judge.ts";
+
+export function groupsGrow(scene: Scene): Judge {
+  const { world, scenario } = scene;
+  const withinUs = 8 * scenario.bolts.checkin + 120_000_000;
+  /** For each new machine, since when it has been refused although there was room for it. */
+  const waiting = new Map<SimEnvoy, number>();
+
+  /** The machines that its token or license has to make room for, and how many that allows. */
+  const boundOf = (envoy: SimEnvoy, isLicense: boolean): { readonly others: SimEnvoy[]; readonly most: number } => {
+    const { pattern, count } = envoy.enrollment.token.message;
+    const enrolled = world.envoys.filter((one) => one !== envoy && (one.saved !== null || one.isAsking));
+    if (!isLicense)
+      return { others: enrolled.filter((one) => one.enrollment.token.message.pattern === pattern), most: count };
+    return { others: enrolled, most: Math.min(...world.processes.map(({ config }) => termsOf(config.license).nodes)) };
+  };
+  const isLiving = (envoy: SimEnvoy): boolean => !envoy.isEphemeral || envoy.isUp();
+  /** Whether a server that still runs has had its sign-off as its last word. */
+  const hasSignedOff = ({ departures, servedMs }: SimEnvoy): boolean =>
+    world.processes.some((one) => one.isUp() && departures.signedOffUs(one.id) >= 1_000 * (servedMs ?? 0));
+  const mayKeepRecords = (): boolean =>
+    world.processes.some((one) => one.status()?.phase === "left" || !one.isUp() || one.status()?.rollout !== undefined);
+
+  return {
+    onBoltReply: (envoy, by, request, reply) => {
+      if (request.type !== "enroll" || !envoy.isEphemeral || !("refusal" in reply)) return;
+      const isLicense = reply.refusal.code === "LICENSE_LIMIT";
+      if (!isLicense && !reply.refusal.message.includes("allows at once")) return;
+      const { others, most } = boundOf(envoy, isLicense);
+      const { nowUs } = world.loop;
+      if (others.filter(isLiving).length >= most) return void waiting.delete(envoy);
+      const sinceUs = waiting.get(envoy) ?? nowUs;
+      waiting.set(envoy, sinceUs);
+      if (nowUs - sinceUs < withinUs) return;
+      const span = { fromUs: nowUs - withinUs, toUs: nowUs };
+      const isAble = !(["server", "member", "move"] as const).some((scope) => world.calm.had(scope, span));
+      if (!scene.judges("O2 a new machine waits for a place", isAble)) return;
+      if (others.filter((one) => !hasSignedOff(one)).length >= most && mayKeepRecords())
+        scene.excuse("dead-machine-keeps-place");
+      else scene.fail("O2", by, `keeps a new machine out of a group that has room; ${envoy.hostname}`);
+    },
+  };
+}
