@@ -199,6 +199,9 @@ export class Downloads {
     const outcome = this.#ahead.get(digest) ?? null;
     if (outcome === null) return;
     this.#ahead.delete(digest);
+    const source = this.#sourceOf(job);
+    if (source !== undefined && outcome.type === "refused" && isOfOtherPolicy(outcome.refusal))
+      job.refusals.set(source, outcome.refusal);
     if (outcome.type !== "file-part" || sha256Hex(outcome.bytes) !== digest) this.#advance(job);
     else this.#end(job, { type: "whole", bytes: outcome.bytes });
   }
@@ -227,7 +230,7 @@ export class Downloads {
     if (job !== this.#job || job.isPaused) return;
     if (job.left.length === 0 && job.open === 0) return this.#verify(job);
     const source = this.#sourceOf(job);
-    if (source === undefined) return job.open > 0 ? undefined : this.#end(job, this.#refusalOf(job));
+    if (source === undefined) return job.open > 0 ? undefined : this.#giveUp(job);
     const size = windowSize(source.window, this.#ports.nowMs(), Math.floor(source.partsMax));
     // While the bolt is fetching, one call asks whether it is done, which is worth no second connection.
     const isPolling = source.fetchedBytes !== undefined;
@@ -262,7 +265,7 @@ export class Downloads {
     }
     job.left.push(asked.from);
     if (source !== this.#sourceOf(job)) return this.#advance(job);
-    source.partsMax = Math.max(1, source.partsMax / 2);
+    if (outcome.type !== "refused") source.partsMax = Math.max(1, source.partsMax / 2);
     if (job.open > 0) return;
     if (outcome.type === "wait" || outcome.type === "busy") {
       if (source.parts === asked.partsBefore) this.#onWait(job, source, outcome, asked.isAlone);
@@ -356,6 +359,16 @@ export class Downloads {
     this.#advance(job);
   }
 
+  /** If the own bolt and another serve a policy without this file, that one is no help with the further files either. */
+  #giveUp(job: Job): void {
+    const [own, ...others] = this.#sources;
+    if (own !== undefined && isOfOtherPolicy(job.refusals.get(own))) {
+      for (const other of others)
+        if (isOfOtherPolicy(job.refusals.get(other))) other.givenUp = job.refusals.get(other) ?? null;
+    }
+    this.#end(job, this.#refusalOf(job));
+  }
+
   #refusalOf({ file, refusals }: Job): DownloadOutcome {
     const all = this.#sources.flatMap((source) => refusals.get(source) ?? source.givenUp ?? []);
     const [own = sourceUnreachable("it knows none"), ...others] = all;
@@ -372,6 +385,10 @@ export class Downloads {
 }
 
 type Outcome<Type extends PartOutcome["type"]> = Extract<PartOutcome, { type: Type }>;
+
+function isOfOtherPolicy(refusal: Refusal | undefined): boolean {
+  return refusal?.code === "SOURCE_REFUSED";
+}
 
 export function sourceUnreachable(why: string): Refusal {
   const message = `This machine has no copy of the file, and cannot download it from its bolt: ${why}.`;

@@ -105,6 +105,18 @@ test("FI-12 small files are asked for ahead, and one that was refused then is as
   expect(run.nowMs / roundTripMs).toBeLessThan(13);
 });
 
+test("FI-12 the files that a newer policy has dropped cost no more round trips than those that come", () => {
+  const kept = smalls.slice(-1);
+  const movedOn: Bolt = (request) =>
+    kept.some(({ source }) => source.digest === request.digest)
+      ? sound(request)
+      : { type: "refused", refusal: { code: "SOURCE_REFUSED", message: "The policy lacks it." } };
+  const run = new Run([movedOn, movedOn, movedOn]);
+  const outcomes = smalls.map((file, at) => run.fetch(file, smalls.slice(at + 1)));
+  expect(outcomes).toEqual(smalls.map((file) => (kept.includes(file) ? "whole" : "SOURCE_REFUSED")));
+  expect(run.nowMs / roundTripMs).toBeLessThan(13);
+});
+
 test("FI-12 a bolt that takes only some parts at once does not cost the wait that it names", () => {
   const run = new Run([(request) => (request.open >= 3 ? full : sound)(request), sound]);
   expect(run.fetch()).toBe("whole");
