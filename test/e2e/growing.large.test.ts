@@ -64,7 +64,9 @@ async function standaloneServers(): Promise<TrialFleet> {
 test("one server grows to three bolts and shrinks to one, while machines enroll", longTest, async (context) => {
   const fleet = await standaloneServers();
   context.onTestFinished(() => fleet.end());
-  const [east, west, north] = [fleet.server("east"), fleet.server("west"), fleet.server("north")];
+  const east = fleet.server("east");
+  const west = fleet.server("west");
+  const north = fleet.server("north");
   const operator = new Operator();
   const machines: TrialAgent[] = [];
   const restart = async (server: TrialServer): Promise<void> => {
@@ -80,7 +82,8 @@ test("one server grows to three bolts and shrinks to one, while machines enroll"
   const expectAllSay = (word: string) => expect.poll(() => machines.map(says)).toEqual(machines.map(() => word));
   /** A new machine of each kind enrolls, and runs from then on. */
   const grow = async (hostname: string): Promise<void> => {
-    const [permanent, ephemeral] = [new TrialAgent(hostname), new TrialAgent("ephemeral")];
+    const permanent = new TrialAgent(hostname);
+    const ephemeral = new TrialAgent("ephemeral");
     expect(await permanent.enroll(operator.tokens.get("permanent") ?? "")).toMatchObject({ code: 0 });
     expect(await ephemeral.vigo("enroll", "--token", operator.tokens.get("group") ?? "")).toMatchObject({ code: 0 });
     for (const machine of [permanent, ephemeral]) machine.start();

@@ -1,6 +1,5 @@
 /** O4: no promotion succeeds after a witness has answered that it is linked to the primary. */
 import type { BoltId } from "../../../src/core/kernel/id.ts";
-import type { CallId } from "../../../src/core/rooms/context.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
 
@@ -8,8 +7,8 @@ import type { Judge, Scene } from "../judge.ts";
 interface Promotion {
   readonly server: SimProcess;
   readonly epoch: number;
-  readonly call: CallId;
-  readonly questions: readonly CallId[];
+  readonly call: number;
+  readonly questions: readonly number[];
   readonly linked: Set<BoltId>;
 }
 
