@@ -5,7 +5,7 @@
  */
 import { sameTexts } from "../../../kernel/collections.ts";
 import type { BoltId } from "../../../kernel/id.ts";
-import { done, type Outcome } from "../../../kernel/refusal.ts";
+import { done, refused, type Outcome } from "../../../kernel/refusal.ts";
 import { followedBy, type Sliced } from "../../../kernel/slices.ts";
 import type { VersionReport } from "../../../protocol/policy.ts";
 import {
@@ -20,6 +20,7 @@ import { findBolt, ownName } from "../../../roster/names.ts";
 import { claimTexts, claimedNamesOf } from "../../../roster/rest.ts";
 import { isStandalone, type Member } from "../../../roster/view.ts";
 import type { World } from "../../context.ts";
+import { patternsRefusal } from "../../membership/claim-check.ts";
 import { hasInheritedPatterns } from "../../membership/claim.ts";
 import { strandedMachines, type Sightings } from "./stranded-machines.ts";
 import { harmedTokens, isWatched, narrowTokens, withListed } from "./tokens.ts";
@@ -50,6 +51,9 @@ export function previewOf(
   world: World,
   sources: PreviewSources,
 ): Outcome<Sliced<ChangePreview>> {
+  // Any viewer may ask, and each pattern is tried on the name of every machine.
+  const invalid = patternsRefusal(claimedNamesOf(request.patterns ?? []).patterns);
+  if (invalid !== null) return refused(invalid);
   const view = world.roster.view();
   const found =
     request.bolt === null ? done(view.members.find(({ id }) => id === world.self)) : findBolt(view, request.bolt);

@@ -5,6 +5,8 @@ import { checksOf } from "../../../../../sim/world/doctor.ts";
 import { previewChecks } from "../../../../../src/adapters/checks/preview-checks.ts";
 import { previewWarnings } from "../../../../../src/adapters/wording/preview-text.ts";
 import type { PreviewRequest, ServerChange } from "../../../../../src/core/protocol/server-changes.ts";
+import { claimTexts } from "../../../../../src/core/roster/rest.ts";
+import { rowLimits } from "../../../../../src/core/roster/row.ts";
 import { playLines } from "../../../../support/play-lines.ts";
 import { askSim } from "../../../../support/sim-fleet.ts";
 
@@ -51,6 +53,16 @@ test("GR-7 other patterns name the machines and groups that they leave out, and 
   expect(narrowed("[a-z]*.b1.example.com", "*[0-8].b1.example.com")).toEqual({ owners: [group] });
   expect(narrowed("[a-z]*.b1.example.com", "[0-9]*.b1.example.com")).toEqual({});
   expect(["b1", "b2", "b3"].flatMap((bolt) => warned(verdict, bolt))).toEqual([]);
+});
+
+test("GR-7 patterns that no bolt may have get no preview", () => {
+  const verdict = played([found], "count: 1");
+  const many = Array.from({ length: rowLimits.patterns }, (_, at) => `web${at}.*`);
+  const narrowed = (patterns: string[]): object => costs(verdict, "b1", "reload", { patterns });
+  const refused = { type: "refused", refusal: { code: "CLAIM_INVALID" } };
+  expect(narrowed([...claimTexts({ patterns: many, takesRest: true })])).toEqual({});
+  expect(narrowed([...many, "db*"])).toMatchObject(refused);
+  expect(narrowed(["web[1"])).toMatchObject(refused);
 });
 
 test("GR-7 every bolt warns of a machine without an owner, until it has one or is removed", () => {
