@@ -157,6 +157,7 @@ async function init(session: Session, options: SpannerInitOptions): Promise<void
   if (dryRun) return;
   session.note("Keep the recovery key offline; it is never shown again. The key can remove any bolt, even when no");
   session.note("other bolt is allowed to.");
+  session.note("Make a backup now, because an earlier one would restore this server without its spanner.");
   session.note("Next: vigocli spanner bolt invite --out invite.txt");
 }
 
