@@ -94,7 +94,7 @@ test.each([
 
 test("sim/scenario/state-words.ts knows every check of the manual", () => {
   const page = readFileSync("docs/reference/checks.md", "utf8");
-  const cells = page.slice(page.indexOf("| check |"), page.indexOf("\n## Alerts")).match(/^\| `[^|]+/gmu) ?? [];
+  const cells = page.slice(page.indexOf("| check |"), page.indexOf("\n## The preview")).match(/^\| `[^|]+/gmu) ?? [];
   const checks = cells.flatMap((cell) => cell.split("`").filter((_, at) => at % 2 === 1));
   expect(checks.length).toBeGreaterThan(40);
   const all = checks.map((check) => `{never: {on: b1, check: ${check.replace("NAME", "b2")}, is: failed}}`);
