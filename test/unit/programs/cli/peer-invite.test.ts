@@ -1,4 +1,4 @@
-/** The first `peer invite` discards history and tokens, and says so before it does. */
+/** The first `peer invite` ends the enrollment tokens, and says so before it does. */
 import { readdirSync } from "node:fs";
 import { expect, test } from "vitest";
 import type { CliHost } from "../../../../src/programs/cli/host.ts";
@@ -23,7 +23,7 @@ async function stepsOf(line: string, reply: boolean | null): Promise<string[]> {
   const host: Partial<CliHost> = {
     canConfirm: reply !== null,
     err: (text) => {
-      if (/discarded.*tokens/u.test(text)) steps.push("said");
+      if (/tokens become invalid/u.test(text)) steps.push("said");
     },
     confirm: async () => {
       steps.push("asked");
