@@ -86,7 +86,7 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
   requireNoOtherSpanner(own, spannerId);
   const name = membership?.name ?? bolt.name;
   requireSameName(name, settings.name);
-  const conflicts = own === null ? [] : conflictsOf(running, bolt);
+  const conflicts = own === null ? [] : conflictsOf(running, config.dataDir, bolt);
   requireNoConflict(conflicts, settings);
   const issued = await issuedLicense(session, { ...bolt, dataDir: config.dataDir, tls: config.tls }, options);
   const { id, nodes, expiresMs } = issued ?? installedLicense(session, config);
@@ -246,8 +246,12 @@ function requireNoOtherSpanner(own: string | null, spannerId: string): void {
 }
 
 /** A member would start with patterns that it cannot claim, but go on using its earlier ones. */
-function conflictsOf(status: StatusJson | null, bolt: ServerConfig): readonly (Refusal & { value: string })[] {
-  const claims = status === null ? loadLastSeen(bolt.dataDir).claims : claimsOf(status);
+function conflictsOf(
+  status: StatusJson | null,
+  dataDir: string,
+  bolt: ClaimedNames,
+): readonly (Refusal & { value: string })[] {
+  const claims = status === null ? loadLastSeen(dataDir).claims : claimsOf(status);
   return claims === null ? [] : overlapsOf(claimTexts(bolt), claims);
 }
 
