@@ -6,6 +6,7 @@ import {
   type ChangePreview,
   type PreviewedToken,
 } from "../../core/protocol/server-changes.ts";
+import { restPattern } from "../../core/roster/rest.ts";
 import { countText, namesText, shortId } from "./amount-text.ts";
 import { renewalCommand } from "./token-text.ts";
 
@@ -106,8 +107,11 @@ function conditionOf({ change, boltName, isEntering }: ChangePreview): string {
   return isEntering && change !== "init" ? "unless another bolt claims them, " : "with these patterns, ";
 }
 
-function ownerRemedy({ change, boltName }: ChangePreview): string {
-  const claim = "`vigocli spanner prepare` with --patterns that also match them, or with --take-rest, and reload it";
+function ownerRemedy({ change, boltName, unowned }: ChangePreview): string {
+  // The names that the patterns of a drained bolt match do not fall to the rest.
+  const canRestHelp = change !== "drain" || unowned.patterns.includes(restPattern.text);
+  const rest = canRestHelp ? ", or with --take-rest" : "";
+  const claim = `\`vigocli spanner prepare\` with --patterns that also match them${rest}, and reload it`;
   if (!takesBoltOut(change)) return `on the bolt that is to have these names, run ${claim}`;
   if (endsMembership(change)) return `once ${boltName} is drained or gone, go to a bolt that stays, run ${claim}`;
   return `if machines have to enroll before ${boltName} is back, go to another bolt, run ${claim}`;

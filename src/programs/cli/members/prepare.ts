@@ -268,7 +268,7 @@ function requireNoConflict(conflicts: readonly Refusal[], { patterns, takeRest }
 export function overlapAdvice({ message }: Refusal, then: string): string {
   if (!message.includes('and pattern "*" of '))
     return `run \`vigocli spanner prepare\` with narrower --patterns (a * matches dots too)${then}, or first change those of the other bolt`;
-  return "on the other bolt, replace * by the rest: run `vigocli spanner prepare --take-rest` there and reload it. Then try again";
+  return "on the other bolt, replace * by the rest: run `vigocli spanner prepare --spanner-id ID --take-rest` there and reload it. Then try again";
 }
 
 /** Rethrows a refusal of `init` or `join`, with the true cause if the server was prepared and not restarted since. */
