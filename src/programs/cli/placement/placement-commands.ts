@@ -7,6 +7,7 @@ import { shortId } from "../../../adapters/wording/amount-text.ts";
 import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";
+import { restPattern } from "../../../core/roster/rest.ts";
 import {
   attachList,
   attachMutation,
@@ -174,7 +175,8 @@ export function addRouteCommands(spanner: Command, host: CliHost): void {
     ];
     const { where } = await session.ask("where", { envoy: route.hostname });
     facts.push(...placedFacts(session, where, owner));
-    for (const { name, pattern, why } of route.others) facts.push(["also", `${name} (${pattern}): ${why}`]);
+    for (const { name, pattern, why } of route.others)
+      facts.push(["also", `${name} ${pattern === restPattern.text ? pattern : `(${pattern})`}: ${why}`]);
     for (const { name, pattern } of route.nearest) facts.push(["nearest", `${name} (${pattern})`]);
     for (const change of route.wouldChange) facts.push(["change", change]);
     session.showFacts(facts, { ...route, envoy: where.found, notAsked: where.missing }, ownerName ?? "");
