@@ -40,7 +40,7 @@ import type { CliHost } from "../host.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
 import type { InviteJson } from "../../admin-api/verbs/members.ts";
 import { confirmRemoval, noteWhatIsLeft } from "../journal/what-goes.ts";
-import { explainSkippedRestart, overlapAdvice } from "./prepare.ts";
+import { explainSkippedRestart, noteRestRefused, overlapAdvice } from "./prepare.ts";
 import { askPreview, requireFullIds, reviewCut } from "./cut-preview.ts";
 import { Preview, type Warned } from "./preview.ts";
 import { joinAgain } from "./join-again.ts";
@@ -310,7 +310,9 @@ function addJoin(group: Command, host: CliHost): void {
       json: { bolt, sponsor, admit, warnings },
       name: bolt,
     });
-    if (!dryRun) session.note("Next: vigocli spanner status");
+    if (dryRun) return;
+    await noteRestRefused(session);
+    session.note("Next: vigocli spanner status");
   });
 }
 

@@ -14,7 +14,7 @@ import { undecoded } from "../../../adapters/input/text.ts";
 import { installLicense, requireSameAuthority } from "../../../adapters/license/license-files.ts";
 import { saveFile } from "../../../adapters/os/files.ts";
 import { runningServer } from "../../../adapters/os/lockfile.ts";
-import { Refused } from "../../../adapters/os/refused.ts";
+import { Refused, systemCode } from "../../../adapters/os/refused.ts";
 import { reloadCommand } from "../../../adapters/status/finding.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
@@ -124,7 +124,7 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
     name,
   });
   for (const mistake of mistakes) session.note(`Warning: ${warningText(mistake)}`);
-  for (const { message, next } of conflicts) session.note(`Warning: ${message} Next: ${next ?? ""}.`);
+  noteConflicts(session, conflicts);
   if (name !== bolt.name)
     session.note(`Warning: a member keeps its name, so this bolt stays "${name}", not "${bolt.name}".`);
   preview?.show();
@@ -253,6 +253,21 @@ function conflictsOf(
 ): readonly (Refusal & { value: string })[] {
   const claims = status === null ? loadLastSeen(dataDir).claims : claimsOf(status);
   return claims === null ? [] : overlapsOf(claimTexts(bolt), claims);
+}
+
+function noteConflicts(session: Session, conflicts: readonly Refusal[]): void {
+  for (const { message, next } of conflicts) session.note(`Warning: ${message} Next: ${next ?? ""}.`);
+}
+
+/** A join carries only the patterns, so it succeeds also where the server cannot take the rest. */
+export async function noteRestRefused(session: Session): Promise<void> {
+  try {
+    const config = localConfig(session.options, session.host);
+    if (config.takesRest) noteConflicts(session, conflictsOf(await askStatus(session), config.dataDir, config));
+  } catch (caught) {
+    // The file of a server on another host cannot be read.
+    if (systemCode(caught) === undefined) refusalIn(caught);
+  }
 }
 
 /** Refuses the conflicts that the options cause. */

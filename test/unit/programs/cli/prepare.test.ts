@@ -155,6 +155,17 @@ test.each([
   expect(yaml()).toEqual(before);
 });
 
+test("a server that joins with take_rest is told if another bolt has the rest", async () => {
+  const { cli, beside } = await runningMember("--take-rest");
+  const status = beside({ name: "west", patterns: [], takesRest: true, version: "0.5.0" });
+  const joined = json({ type: "joined", bolt: east, sponsor: null, admit: null, dryRun: false });
+  const { code, err } = await cli("spanner bolt join --code text", (verb) => (verb === "status" ? status() : joined));
+  expect([code, err]).toEqual([
+    0,
+    expect.stringContaining("Warning: Only one bolt can take the rest, and west has it."),
+  ]);
+});
+
 test("a member keeps its name, whether an option or the file gives another", async () => {
   const { cli, beside } = await runningMember("--name dbs");
   expect((await cli(`${prepare} --name dbs`, beside())).err).toMatch(/A member keeps its name.* as east-1/u);
