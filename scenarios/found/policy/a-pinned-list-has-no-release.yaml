@@ -5,7 +5,9 @@ settle: 1m
 steps:
   - {at: 10s, do: publish, on: b1, says: one}
   - {at: 20s, do: grow, bolt: b1}
-  - {at: 21s, do: set-authors, on: b1, keys: [anna, bob], need: 2, anew: true}
+  - {at: 21s, id: anew, do: set-authors, on: b1, keys: [anna, bob], need: 2, anew: true}
   - {at: 25s, do: found, on: b1}
   - {at: 30s, do: admit, bolts: b2, by: b1}
 exercise: [repair, publish]
+expect:
+  - {finally: {answer: anew, is: [NOT_A_MEMBER]}}
