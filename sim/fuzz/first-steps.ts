@@ -49,7 +49,7 @@ export function growth(actors: Actors, nowMs: number): EventGroup {
 
 /**
  * Gives a server that grows in the `groups` a past to keep. It publishes before, may crash while it founds and while it
- * publishes the next version, and is then asked for a version from before the founding.
+ * publishes the next version, and is then asked for a version from before the founding. It also renews a token of then.
  */
 export function pastOfGrowth(groups: readonly EventGroup[], context: GeneratorContext): EventGroup[] {
   const { random } = context;
@@ -76,5 +76,10 @@ export function pastOfGrowth(groups: readonly EventGroup[], context: GeneratorCo
     [...(random.percent(50) ? [crash(9_999, 25)] : []), publish(10_000)],
     [at(15_000, { do: "ask-config", on, what: "diff", version: versions })],
     [at(16_000, { do: "roll-back-by", on, versions })],
+    [
+      at(-15_000, { do: "make-token", on, as: "ended", hostnames: "grown*", uses: 2, ttl: "30d" }),
+      at(8_000, { do: "renew-token", on, enrollment_token: "ended", as: "renewed" }),
+      at(9_000, { do: "enrol-with", enrollment_token: "renewed", hostname: "grown.b1.example.com" }),
+    ],
   ].filter(({ length }) => length > 0);
 }

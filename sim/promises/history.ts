@@ -2,6 +2,7 @@
  * What the operator of a simulated run knows: every request that was sent, the answer that it got, and every step and
  * fault so far. The judges of the promises draw their conclusions from this, and from the simulated machines.
  */
+import { enrollmentTokenId } from "../../src/core/fleet-model/statement.ts";
 import { errorOf } from "../../src/core/kernel/errors/catalog.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { ScenarioEvent } from "../scenario/grammar.ts";
@@ -38,6 +39,8 @@ export interface Rewind {
   signEpoch?: number;
 }
 
+export type TokenTerms = Pick<Extract<AdminRequest, { type: "token-create" }>, "pattern" | "count" | "ttlMs">;
+
 export class History {
   /** In the order in which they were sent. */
   readonly requests: SentRequest[] = [];
@@ -48,6 +51,17 @@ export class History {
   readonly failedMachines = new Set<EnvoyId>();
   /** Where releases are mixed, tells which refusals of the earlier one prove nothing. */
   leavesUnconfirmed: ((sent: SentRequest) => boolean) | null = null;
+
+  /** The terms of the enrollment token that a request orders, if it does. A renewal has those of the token that it names. */
+  tokenTermsOf(request: AdminRequest): TokenTerms | undefined {
+    if (request.type !== "token-renew") return request.type === "token-create" ? request : undefined;
+    const made = this.requests.find(
+      ({ answer }) =>
+        answer?.type === "token-created" && answer.token !== null && enrollmentTokenId(answer.token) === request.token,
+    );
+    const old = made === undefined ? undefined : this.tokenTermsOf(made.request);
+    return old && { pattern: old.pattern, count: request.count ?? old.count, ttlMs: request.ttlMs ?? old.ttlMs };
+  }
 
   /** Whether a disk has gone back at that moment or later, up to `untilUs`: that of one of these servers, or of any. */
   hasRewoundSince(sinceUs: number, servers?: readonly SimProcess[], untilUs = Infinity): boolean {

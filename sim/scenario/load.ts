@@ -261,7 +261,7 @@ function knownNames(scenario: Scenario): DefinedNames {
       if (event.id !== undefined) ids.set(event.id, definedAt);
       if (event.do === "invite") invites.set(event.as, definedAt);
       if (event.do === "mark") bookmarks.set(event.as, definedAt);
-      if (event.do === "make-token") keepEarliest(tokens, event.as, definedAt);
+      if (event.do === "make-token" || event.do === "renew-token") keepEarliest(tokens, event.as, definedAt);
       if (event.do === "backup") keepEarliest(backups, event.as, definedAt);
     } else if (event.fault === "clone" || event.fault === "thief") bolts.set(event.as, definedAt);
     else if (event.fault === "keep-image") images.set(event.as, definedAt);

@@ -4,7 +4,7 @@
  *
  *   up --due--> asks a bolt --answer or timeout--> up        up --crash--> down --start--> up, from its disk
  */
-import type { EnvoyId } from "../../src/core/kernel/id.ts";
+import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
 import { micros, ofMs, toMs, type Micros } from "../../src/core/kernel/time.ts";
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import {
@@ -249,6 +249,11 @@ export class SimEnvoy implements AgentPorts {
   /** Whether it is banned, or a bolt has deleted its record and none has served it since. */
   mayBeForgotten(): boolean {
     return this.bannedUs < Infinity || this.departures.forgottenUs() >= 1_000 * (this.servedMs ?? 0);
+  }
+
+  /** Whether its last word, to this bolt or to any, was a sign-off. */
+  hasSignedOff(bolt?: BoltId): boolean {
+    return this.departures.signedOffUs(bolt) >= 1_000 * (this.servedMs ?? 0);
   }
 
   /** Rises with each start and each crash. */

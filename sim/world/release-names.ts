@@ -39,6 +39,11 @@ export function isBefore030(release: ReleaseName): boolean {
   return release === oldestRelease || release === "0.2.0";
 }
 
+/** Whether the release that reports this version knows nothing of the rest. */
+export function lacksRest(version: string): boolean {
+  return /^0\.[0-4]\./u.test(version);
+}
+
 /** An earlier release does not start with `take_rest` in its server.yaml, so the operator leaves it out. */
 export function readableBy<Config extends ClaimedNames>(release: ReleaseName, config: Config): Config {
   return release === "current" ? config : { ...config, takesRest: undefined };

@@ -2,6 +2,7 @@
 import { afterEach, expect, test } from "vitest";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { loadLastSeen } from "../../src/adapters/config/last-seen.ts";
 import {
   eventually,
   expectAnswer,
@@ -106,6 +107,18 @@ test("GR-2 GR-5 PO-14 from one server to two: agents and policy come along, and 
   await expect.poll(() => placements(agents)).toEqual([3, 2]);
   await expect.poll(() => existsSync(join(agents[0]?.root ?? "", managedFile))).toBe(true);
   for (const agent of agents) expect(await agent.end()).toBe(0);
+});
+
+test("a stopped member with a relative data_dir is refused the patterns of another bolt", async () => {
+  fleet = await TrialFleet.founded({ names: ["east", "west"], interval: "1s", multicast: "off" });
+  const west = fleet.server("west");
+  await expect.poll(() => JSON.stringify(loadLastSeen(west.dataDir).claims)).toContain("*.east.example.com");
+  await west.end();
+  expect(readFileSync(west.configFile, "utf8")).toContain("data_dir: data\n");
+  const prepare = (patterns: string) =>
+    vigocli(west, ["spanner", "prepare", "--spanner-id", "trial", "--patterns", patterns]);
+  expect((await prepare("db*.east.example.com")).err).toMatch(/^PATTERN_OVERLAP.* of east /u);
+  expect(await prepare("db*.example.org")).toMatchObject({ code: 0 });
 });
 
 /** Which version each bolt serves, as this one hears. */

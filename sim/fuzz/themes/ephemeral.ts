@@ -81,9 +81,13 @@ function batch(period: Period, group: Group): EventGroup[] {
 /** Some tokens are revoked late, and some groups get another one at any bolt, which may itself end soon or expire. */
 function renewal({ random, bolts, beginMs, endMs }: Period, group: Group): EventGroup[] {
   const { token } = group;
-  const terms = { hostnames: hostnamesOf(group), uses: 100, ttl: random.pick(["1m", "1h", "30d", "30d"]) };
+  const ttl = random.pick(["1m", "1h", "30d", null]);
+  const order =
+    ttl === null
+      ? ({ do: "renew-token", enrollment_token: token } as const)
+      : ({ do: "make-token", hostnames: hostnamesOf(group), uses: 100, ttl } as const);
   const events = [
-    at(random.between(beginMs, endMs), { do: "make-token", on: random.pick(bolts), as: `${token}-next`, ...terms }),
+    at(random.between(beginMs, endMs), { ...order, on: random.pick(bolts), as: `${token}-next` }),
     at(endMs, { do: "revoke-token", on: random.pick(bolts), enrollment_token: token }),
   ];
   return events.flatMap((event) => (random.percent(50) ? [[event]] : []));

@@ -1,9 +1,9 @@
-/** What `envoys token create`, `list`, `revoke` and `uses` answer is true. */
+/** What `envoys token create`, `renew`, `list`, `revoke` and `uses` answer is true. */
 import { statementLimits } from "../../../src/core/fleet-model/statement.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import type { UsedEnrollmentToken } from "../../../src/core/protocol/enrollment-tokens.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
+import { isDryRun, outcomeOf, type SentRequest, type TokenTerms } from "../history.ts";
 import type { Audit } from "../judge.ts";
 import { askedBy, mayBeCut, mayHaveForgotten, type GroundTruth, type Question } from "./ground-truth.ts";
 import { isSurelyInherited, mayBeInherited, mustOutliveMaker } from "./kept-tokens.ts";
@@ -26,7 +26,9 @@ export class TokenAnswers {
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
     const { request } = sent;
-    if (request.type === "token-create") this.#judgeCreation(sent, request, answer);
+    const terms = this.#truth.scene.history.tokenTermsOf(request);
+    if (request.type === "token-renew") this.#judgeRenewal(sent, request.token, answer);
+    if (terms !== undefined) this.#judgeCreation(sent, terms, answer);
     else if (request.type === "token-revoke") this.#judgeRevocation(sent, request, answer);
     else if (answer.type === "token-list") this.#judgeList(sent, answer);
     else if (request.type === "token-envoys" && answer.type === "token-envoys" && request.after === "")
@@ -47,11 +49,20 @@ export class TokenAnswers {
     }
   }
 
-  #judgeCreation(
-    { to, sentUs }: Question,
-    asked: Extract<AdminRequest, { type: "token-create" }>,
-    answer: AdminAnswer,
-  ): void {
+  /** A token can be renewed until it expires: at any bolt that reaches its maker, and there also after a founding or a join. */
+  #judgeRenewal(sent: SentRequest, id: string, answer: AdminAnswer): void {
+    const { scene, clocks } = this.#truth;
+    const old = this.#tokens.byId.get(id);
+    if (old === undefined || answer.type !== "refused" || answer.refusal.code !== "VOUCHER_UNKNOWN") return;
+    const isAtMaker =
+      old.order.to === sent.to &&
+      old.signed.message.expiresMs > clocks.latestOfAllMs() &&
+      !mayHaveForgotten(scene, sent.to, old.order.sentUs);
+    if (isAtMaker || (!answer.refusal.message.includes("did not answer") && this.#isKept(old, sent, [])))
+      scene.fail("P2", sent.to, "refuses to renew a token that has not expired");
+  }
+
+  #judgeCreation({ to, sentUs }: Question, asked: TokenTerms, answer: AdminAnswer): void {
     const { scene, clocks } = this.#truth;
     const isCountValid = asked.count >= 1 && asked.count <= statementLimits.count;
     if (answer.type === "refused" && answer.refusal.code === "COUNT_INVALID" && isCountValid)
@@ -108,7 +119,7 @@ export class TokenAnswers {
         fail("nothing of a token whose maker is gone or has forgotten it");
     }
     const unanswered = scene.history.requests.filter(
-      (sent) => sent.request.type === "token-create" && !isDryRun(sent.request) && outcomeOf(sent) === "uncertain",
+      (sent) => scene.history.tokenTermsOf(sent.request) !== undefined && !isDryRun(sent.request) && outcomeOf(sent) === "uncertain",
     );
     if (shown.size > unanswered.length) fail("a token that nobody has made");
   }

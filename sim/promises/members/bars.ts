@@ -11,6 +11,7 @@ import { closedBy, invitesNamed, usesOf } from "./invites.ts";
 import type { MemberList, Seat } from "./member-list.ts";
 import { activeRestClaims, overlaps } from "./owners.ts";
 import { rejects, reportOf, stateOf, type Sight } from "./sights.ts";
+import { lacksRest } from "../../world/release-names.ts";
 
 export type Bars = Partial<Record<ErrorCode, boolean | undefined>>;
 type Request<Type extends AdminRequest["type"]> = Extract<AdminRequest, { type: Type }>;
@@ -137,7 +138,7 @@ function claimBars({ patterns, takesRest }: Request<"reconfigure">["settings"], 
   const isTaking = takesRest === true && own?.restSince === null;
   const isOverlap = overlaps(here, fresh, server.id) || (isTaking && activeRestClaims(here).length > 0);
   const isBesideOlder = here.status.bolts.some(
-    ({ version, marks }) => /^0\.[0-4]\./u.test(version ?? "") && !marks.includes("fenced"),
+    ({ version, marks }) => lacksRest(version ?? "") && !marks.includes("fenced"),
   );
   const isTooOld = isTaking && isBesideOlder;
   return {

@@ -21,9 +21,8 @@ export function groupsGrow(scene: Scene): Judge {
     return { others: enrolled, most: Math.min(...world.processes.map(({ config }) => termsOf(config.license).nodes)) };
   };
   const isLiving = (envoy: SimEnvoy): boolean => !envoy.isEphemeral || envoy.isUp();
-  /** Whether a server that still runs has had its sign-off as its last word. */
-  const hasSignedOff = ({ departures, servedMs }: SimEnvoy): boolean =>
-    world.processes.some((one) => one.isUp() && departures.signedOffUs(one.id) >= 1_000 * (servedMs ?? 0));
+  const isKnownGone = (envoy: SimEnvoy): boolean =>
+    world.processes.some((server) => server.isUp() && envoy.hasSignedOff(server.id));
   const mayKeepRecords = (): boolean =>
     world.processes.some((one) => one.status()?.phase === "left" || !one.isUp() || one.status()?.rollout !== undefined);
 
@@ -41,7 +40,7 @@ export function groupsGrow(scene: Scene): Judge {
       const span = { fromUs: nowUs - withinUs, toUs: nowUs };
       const isAble = !(["server", "member", "move"] as const).some((scope) => world.calm.had(scope, span));
       if (!scene.judges("O2 a new machine waits for a place", isAble)) return;
-      if (others.filter((one) => !hasSignedOff(one)).length >= most && mayKeepRecords())
+      if (others.filter((one) => !isKnownGone(one)).length >= most && mayKeepRecords())
         scene.excuse("dead-machine-keeps-place");
       else scene.fail("O2", by, `keeps a new machine out of a group that has room; ${envoy.hostname}`);
     },

@@ -5,9 +5,7 @@
  */
 import { listedByBolt } from "../../../src/adapters/status/unserved-json.ts";
 import { isEnrolling } from "../../../src/core/fleet-model/record.ts";
-import type { BoltId } from "../../../src/core/kernel/id.ts";
 import { allEnvoys, envoyPageMax, type EnvoyReport } from "../../../src/core/protocol/envoys.ts";
-import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Audit } from "../judge.ts";
 import { takeOutsOf, type Evidence } from "./fleet-truth.ts";
@@ -147,20 +145,15 @@ function judgeSums(evidence: Evidence, server: SimProcess, rows: readonly EnvoyR
   const seats = license.counted + license.expected;
   const counted = rows.filter((row) => license.mode !== "local" || row.bolt === server.id);
   // A machine that has signed off holds no seat. A bolt may have missed that in a move, or lost it in a crash.
-  const left = counted.filter(({ envoy }) => hasSignedOff(scene.world.envoyById(envoy)));
+  const left = counted.filter(({ envoy }) => scene.world.envoyById(envoy)?.hasSignedOff());
   const due =
-    counted.length - left.filter(({ envoy, bolt }) => hasSignedOff(scene.world.envoyById(envoy), bolt)).length;
+    counted.length - left.filter(({ envoy, bolt }) => scene.world.envoyById(envoy)?.hasSignedOff(bolt)).length;
   const isRight = seats <= due && seats >= counted.length - left.length;
   const mayBeLost = seats > due && seats <= counted.length && scene.world.calm.had("server");
   if (isRight || mayBeLost || (license.mode !== "local" && (isCapped || hasLostBolt))) return;
   const forgotten = rows.filter((row) => hasForgotten(evidence, server, row)).length;
   if (seats < due && seats + forgotten >= due) scene.excuse("silent-machine-forgotten");
   else scene.fail("P6", server, `counts ${seats} seats against its license, and lists ${due} machines`);
-}
-
-/** Whether the machine's last word, to this bolt or to any, was a sign-off. */
-function hasSignedOff(envoy: SimEnvoy | undefined, bolt?: BoltId): boolean {
-  return envoy !== undefined && envoy.departures.signedOffUs(bolt) >= 1_000 * (envoy.servedMs ?? 0);
 }
 
 /** Whether a machine is still on its way to a server, and a restore of that server has undone the hand-over. */

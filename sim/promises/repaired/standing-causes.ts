@@ -13,6 +13,7 @@ import { areUnclaimed, knowNoMember, nameFewBolts } from "./growth-causes.ts";
 import { enrolledAs, type Spanner } from "./spanner.ts";
 import type { StatusReport } from "../../../src/core/protocol/status.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
+import { lacksRest } from "../../world/release-names.ts";
 
 interface Warning {
   readonly spanner: Spanner;
@@ -60,7 +61,7 @@ const hasRunTwice: Cause = ({ spanner, finding }) =>
 /** Only an upgrade ends that warning. */
 const isTooOld: Cause = ({ spanner, finding }) =>
   finding.title?.endsWith(" is too old for the rest") === true &&
-  spanner.members.some(({ id, config }) => id === finding.bolt && /^0\.[0-4]\./u.test(config.softwareVersion));
+  spanner.members.some(({ id, config }) => id === finding.bolt && lacksRest(config.softwareVersion));
 
 /** One finding stands for all conflicts and alarms, so each needs a cause of its own. */
 const explainsRoster: Cause = ({ spanner, server, status: { contested, alarms, foreign } }) => {

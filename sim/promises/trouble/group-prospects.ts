@@ -32,9 +32,10 @@ const slackMs = 5_000;
 /** What each group has, as this server must see it once all is calm. */
 export function groupProspects(from: Viewpoint): Map<string, Prospect> {
   const made = new Map<string, SentRequest[]>();
-  for (const sent of ordersOf(from.scene))
-    if (sent.request.type === "token-create" && isEphemeralPattern(sent.request.pattern))
-      append(made, withoutTag(sent.request.pattern.toLowerCase()), sent);
+  for (const sent of ordersOf(from.scene)) {
+    const { pattern = "" } = from.scene.history.tokenTermsOf(sent.request) ?? {};
+    if (isEphemeralPattern(pattern)) append(made, withoutTag(pattern.toLowerCase()), sent);
+  }
   const onRecord = from.server.disk.saved().envoys.flatMap(({ record: { hostname, state } }) => {
     return state.type === "held" || state.type === "granted" ? (tokenPatternOf(hostname) ?? []) : [];
   });
@@ -61,10 +62,11 @@ function prospectOf(from: Viewpoint, orders: readonly SentRequest[]): Prospect {
   const all: Candidate[] = [];
   for (const order of orders) {
     const { request, answer } = order;
-    if (request.type !== "token-create" || answer?.type !== "token-created" || answer.token === null) return "unsure";
+    const terms = from.scene.history.tokenTermsOf(request);
+    if (terms === undefined || answer?.type !== "token-created" || answer.token === null) return "unsure";
     const validity = validityOf(from, order, answer.token);
     const leftMs = answer.token.message.expiresMs - from.server.wallMs();
-    const noticeMs = Math.min(notice.maxMs, Math.max(notice.minMs, request.ttlMs / 4));
+    const noticeMs = Math.min(notice.maxMs, Math.max(notice.minMs, terms.ttlMs / 4));
     if (validity !== "ended") all.push({ leftMs, noticeMs, isSure: validity === "valid" });
   }
   const last = all.filter((one) => !all.some(({ isSure, leftMs }) => isSure && leftMs > one.leftMs));

@@ -6,7 +6,7 @@
 import { enrollmentTokenId } from "../../../src/core/fleet-model/statement.ts";
 import { isEphemeralPattern } from "../../../src/core/pattern/ephemeral.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
-import { outcomeOf, type SentRequest } from "../history.ts";
+import { isDryRun, outcomeOf, type History, type SentRequest } from "../history.ts";
 import { groupsIn } from "./groups-shown.ts";
 import { expectCheck, expectNoCheck, type Look } from "./look.ts";
 
@@ -28,11 +28,12 @@ export class TokensShown {
   /** The ids whose revocation their maker has confirmed. */
   readonly #revoked = new Set<string>();
 
-  onRequest(sent: SentRequest): void {
+  onRequest(sent: SentRequest, history: History): void {
     const { request } = sent;
     if (request.type === "token-revoke" && !request.dryRun) this.#unconfirmed.push(request.token.toLowerCase());
-    if (request.type !== "token-create" || request.dryRun) return;
-    const { pattern, count, ttlMs } = request;
+    const terms = history.tokenTermsOf(request);
+    if (terms === undefined || isDryRun(request)) return;
+    const { pattern, count, ttlMs } = terms;
     if (count > 1 && ttlMs > 7 * dayMs)
       this.#lasting.push({ sent, pattern, count, noticeMs: Math.min(14 * dayMs, ttlMs / 4) });
   }

@@ -67,7 +67,7 @@ export class TroubleSeen implements Judge {
 
   onRequest(sent: SentRequest): void {
     const { request } = sent;
-    this.#tokens.onRequest(sent);
+    this.#tokens.onRequest(sent, this.#scene.history);
     this.#groups.onRequest(sent);
     this.#damage.onRequest(sent);
     if (request.type === "reconfigure" && !request.dryRun)

@@ -6,6 +6,7 @@ import {
   type SignedEnrollmentToken,
 } from "../../../src/core/fleet-model/statement.ts";
 import { toMs } from "../../../src/core/kernel/time.ts";
+import type { AdminRequest } from "../../../src/core/protocol/admin.ts";
 import { enrollmentTokenLimits } from "../../../src/core/protocol/enrollment-tokens.ts";
 import { name, names, span } from "../fields.ts";
 import { endpointOf, renameSettings } from "./agent-settings.ts";
@@ -24,7 +25,7 @@ const notReal = "only the simulator keeps enrollment tokens by name";
 /** The answer of a step whose token was never made. */
 const noToken = "no token";
 
-const tokenName = name("The name that make-token gave the token.");
+const tokenName = name("The name that make-token or renew-token gave the token.");
 const via = names("The bolts that the agents ask, in turn; those in the token unless given.").optional();
 
 export function keptToken(simulator: Simulator, named: string): SignedEnrollmentToken | undefined {
@@ -46,6 +47,17 @@ function endpointsFor(kept: KeptToken, bolts: string[] | undefined, simulator: S
   return bolts?.map((bolt) => endpointOf(simulator.server(bolt))) ?? kept.endpoints;
 }
 
+function orderToken(
+  step: { readonly on: string; readonly id?: string | undefined; readonly as: string },
+  simulator: Simulator,
+  request: AdminRequest,
+): void {
+  simulator.ask(step.on, step.id, request, (answer) => {
+    if (answer.type !== "token-created" || answer.token === null) return;
+    simulator.state(keptTokens).set(step.as, { token: answer.token, endpoints: answer.endpoints, maker: step.on });
+  });
+}
+
 export const tokenSteps = [
   simulatedStep("make-token", {
     about: "An operator makes an enrollment token, and keeps it for later steps.",
@@ -65,11 +77,18 @@ export const tokenSteps = [
     notReal,
     play: (step, simulator) => {
       const terms = { pattern: step.hostnames, count: step.uses, ttlMs: toMs(step.ttl) };
-      simulator.ask(step.on, step.id, { type: "token-create", ...terms, dryRun: false }, (answer) => {
-        if (answer.type !== "token-created" || answer.token === null) return;
-        simulator.state(keptTokens).set(step.as, { token: answer.token, endpoints: answer.endpoints, maker: step.on });
-      });
+      orderToken(step, simulator, { type: "token-create", ...terms, dryRun: false });
     },
+  }),
+  simulatedStep("renew-token", {
+    about: "An operator renews a kept token on the same terms, and keeps the new one.",
+    fields: { on, enrollment_token: tokenName, as: name("The name of the new token.") },
+    answers: ["voucher"],
+    notReal,
+    play: withToken((step, simulator, { token }) => {
+      const terms = { token: enrollmentTokenId(token), count: null, ttlMs: null };
+      orderToken(step, simulator, { type: "token-renew", ...terms, dryRun: false });
+    }),
   }),
   simulatedStep("enrol-with", {
     about: "New agents start and enroll with a kept token.",

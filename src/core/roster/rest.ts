@@ -6,6 +6,7 @@
 import { required } from "../kernel/assert.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import { parsePattern, type Pattern } from "../pattern/glob.ts";
+import type { Member } from "./view.ts";
 
 /** The first release that knows the rest. An earlier one finds no owner for its names. */
 export const restVersion = "0.5.0";
@@ -22,6 +23,10 @@ export const restPattern: Pattern = Object.freeze({
 export interface ClaimedNames {
   readonly patterns: readonly string[];
   readonly takesRest?: boolean | undefined;
+}
+
+export function claimedBy({ patterns, rest }: Member): ClaimedNames & { readonly takesRest: boolean } {
+  return { patterns: patterns.map(({ pattern }) => pattern), takesRest: rest !== null };
 }
 
 /** The patterns, followed by the text of the rest if it is taken. */

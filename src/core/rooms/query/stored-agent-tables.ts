@@ -35,7 +35,6 @@ export function storeTables(room: QueryRoom, isStopping: boolean, ctx: QueryCont
   const { world } = ctx;
   if (room.nextPullAt === null || whyNoWrites(world) !== null) return;
   room.ownFleet.upToDate(world);
-  if (isAllStored(room)) return;
   const own = { author: ownTable, incarnation: 0, table: room.ownFleet.agents };
   const tables = [
     own,
@@ -43,17 +42,6 @@ export function storeTables(room: QueryRoom, isStopping: boolean, ctx: QueryCont
   ];
   const writes = [...smallPart(room, tables, isStopping, world), ...changedFacts(room, tables, isStopping)];
   if (writes.length > 0) ctx.store(writes, [], null);
-}
-
-/** This is asked at every pull, and nearly always holds, so it builds no lists. */
-function isAllStored({ ownFleet, tables, storedFacts, storedTables }: QueryRoom): boolean {
-  if (storedFacts.size !== tables.size + 1 || storedFacts.get(ownTable) !== ownFleet.agents) return false;
-  let serials = ownFleet.agents.serial;
-  for (const [author, { table }] of tables) {
-    if (storedFacts.get(author) !== table) return false;
-    serials += table.serial;
-  }
-  return serials === storedTables.serials;
 }
 
 function smallPart(room: QueryRoom, tables: readonly StoredTable[], isStopping: boolean, world: World): Write[] {

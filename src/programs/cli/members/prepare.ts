@@ -4,6 +4,7 @@
  * never leaves a server.yaml with which the server cannot start.
  */
 import { realpathSync, statSync } from "node:fs";
+import { dirname } from "node:path";
 import type { Command } from "commander";
 import { findServerConfig } from "../../../adapters/config/find-config.ts";
 import { claimsOf, loadLastSeen, overlapsOf } from "../../../adapters/config/last-seen.ts";
@@ -86,9 +87,9 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
   requireNoOtherSpanner(own, spannerId);
   const name = membership?.name ?? bolt.name;
   requireSameName(name, settings.name);
-  const conflicts = own === null ? [] : conflictsOf(running, config.dataDir, bolt);
+  const conflicts = own === null ? [] : conflictsOf(running, bolt);
   requireNoConflict(conflicts, settings);
-  const issued = await issuedLicense(session, { ...bolt, dataDir: config.dataDir, tls: config.tls }, options);
+  const issued = await issuedLicense(session, bolt, options);
   const { id, nodes, expiresMs } = issued ?? installedLicense(session, config);
   if (!options.dryRun && issued !== null) installLicense(config.dataDir, issued, true);
   if (!options.dryRun && isChanged) {
@@ -185,14 +186,15 @@ function changedFile({ options, host }: Session, config: ServerConfig, settings:
     });
   }
   const sources = configSources(options, host);
-  const file = realpathSync(findServerConfig(sources).path);
+  const { path: named } = findServerConfig(sources);
+  const file = realpathSync(named);
   const before = sources.readText(file) ?? "";
   const text = before.includes(undecoded) ? undefined : withBoltSettings(before, settings);
   if (text === undefined) {
     const message = "This file cannot be changed safely: it is not UTF-8, or one of its sections is an alias.";
     throw new Refused({ code: "CONFIG_INVALID", message, value: file, next: "save it as UTF-8, without aliases" });
   }
-  const read = readServerConfig(text, config.file, { hostname: host.hostname, folder: config.dataDir });
+  const read = readServerConfig(text, config.file, { hostname: host.hostname, folder: dirname(named) });
   const keys = givenKeys(settings);
   const wrong = read.ok ? read.lintWarnings.find(({ path }) => keys.some((key) => path.startsWith(key))) : undefined;
   if (read.ok && wrong === undefined) {
@@ -246,12 +248,8 @@ function requireNoOtherSpanner(own: string | null, spannerId: string): void {
 }
 
 /** A member would start with patterns that it cannot claim, but go on using its earlier ones. */
-function conflictsOf(
-  status: StatusJson | null,
-  dataDir: string,
-  bolt: ClaimedNames,
-): readonly (Refusal & { value: string })[] {
-  const claims = status === null ? loadLastSeen(dataDir).claims : claimsOf(status);
+function conflictsOf(status: StatusJson | null, bolt: ServerConfig): readonly (Refusal & { value: string })[] {
+  const claims = status === null ? loadLastSeen(bolt.dataDir).claims : claimsOf(status);
   return claims === null ? [] : overlapsOf(claimTexts(bolt), claims);
 }
 
@@ -263,7 +261,7 @@ function noteConflicts(session: Session, conflicts: readonly Refusal[]): void {
 export async function noteRestRefused(session: Session): Promise<void> {
   try {
     const config = localConfig(session.options, session.host);
-    if (config.takesRest) noteConflicts(session, conflictsOf(await askStatus(session), config.dataDir, config));
+    if (config.takesRest) noteConflicts(session, conflictsOf(await askStatus(session), config));
   } catch (caught) {
     // The file of a server on another host cannot be read.
     if (systemCode(caught) === undefined) refusalIn(caught);
@@ -279,7 +277,10 @@ function requireNoConflict(conflicts: readonly Refusal[], { patterns, takeRest }
   }
 }
 
-/** What to do about an overlap. `then` says how to go on after patterns of this server have changed. */
+/**
+ * What to do about an overlap. `then` says how to go on after patterns of this server have changed. The refusal of a join
+ * may come from a bolt of any release, and has the other bolt's pattern only in its sentence.
+ */
 export function overlapAdvice({ message }: Refusal, then: string): string {
   if (!message.includes('and pattern "*" of '))
     return `run \`vigocli spanner prepare\` with narrower --patterns (a * matches dots too)${then}, or first change those of the other bolt`;
