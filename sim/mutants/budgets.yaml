@@ -57,7 +57,7 @@ budgets:
   finish-omits-failing-machines:
     bug: A finished rollout does not name the machines that fail.
     in: src/core/rooms/rollouts/left-out.ts
-    replace: "failure !== null || troubleOf"
+    replace: "failureOf(watch) !== null || troubleOf"
     with: "troubleOf"
 restore:
   restored-bolt-does-not-hold-publish:

@@ -129,9 +129,9 @@ function haltFor(scene: Scene, troubled: readonly Watch[]): Act | null {
 }
 
 /** What the detail of a halt says before it quotes the machine. */
-function causeOf({ standing, past, firstBoot }: Watch): string {
+function causeOf({ phase, past, firstBoot }: Watch): string {
   if (firstBoot === "failed") return firstBootDetail;
-  return standing.is === "silent" && past.hasLeftWell ? signedOffDetail : "";
+  return phase.is === "silent" && past.hasLeftWell ? signedOffDetail : "";
 }
 
 function firstThatFit(watches: readonly Watch[]): readonly HaltedMachine[] {

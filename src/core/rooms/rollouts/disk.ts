@@ -12,7 +12,8 @@ import { encodeReport } from "../../protocol/rollout-reports.ts";
 import type { WaitingCheckIn } from "../context.ts";
 import { noRoles, noSuspects, type RolloutsContext, type RolloutsState } from "./state.ts";
 import { readPage, storedPart, watchOf, type StoredWatch } from "./stored-watch.ts";
-import { becomeSilent, markSaved, touch } from "./transitions.ts";
+import { markSaved, touch } from "./marks.ts";
+import { becomeSilent } from "./transitions.ts";
 import type { Watch } from "./watch-state.ts";
 import { recordedActForm } from "../../fleet-model/stored-versions.ts";
 import { progressForm } from "./stored-progress.ts";
@@ -99,7 +100,7 @@ export function dropAllWatches(state: RolloutsState, kept: readonly Watch[] = []
   state.watches.clear();
   for (const watch of kept) {
     const added = addWatch(state, storedPart(watch));
-    if (watch.standing.is === "silent") becomeSilent(added);
+    if (watch.phase.is === "silent") becomeSilent(added);
   }
 }
 

@@ -7,7 +7,7 @@ import type { EnvoyId } from "../../kernel/id.ts";
 import { ofMs } from "../../kernel/time.ts";
 import type { World } from "../context.ts";
 import type { RolloutsState } from "./state.ts";
-import { markAwaitedAnew } from "./transitions.ts";
+import { markAwaitedAnew } from "./marks.ts";
 
 /** A download that lasts less than this is an ordinary part of a run. */
 const briefTime = ofMs(10_000);

@@ -20,7 +20,7 @@ import { addTo, countsOf, judgesByRole } from "./roles.ts";
 import type { Scene } from "./rollout.ts";
 import type { FailedBoot, RolloutsState } from "./state.ts";
 import { beginFirstBoot, inheritFailures } from "./transitions.ts";
-import type { Watch } from "./watch-state.ts";
+import { failureOf, type Watch } from "./watch-state.ts";
 import { areOldFailures, baselineFrom, isExcused } from "./watch.ts";
 
 const failedBootsMax = 256;
@@ -51,8 +51,8 @@ export function isTrialBoot({ firstBoot, role }: Watch, { room }: Scene): boolea
 
 export function holdsFinish(watch: Watch, scene: Scene): boolean {
   if (watch.firstBoot === null || isExcused(watch, scene)) return false;
-  const isOpen = watch.firstBoot === "begun" || (watch.failure !== null && !watch.past.hasBaked);
-  return isTrialBoot(watch, scene) || (isOpen && watch.standing.is === "baking");
+  const isOpen = watch.firstBoot === "begun" || (failureOf(watch) !== null && !watch.past.hasBaked);
+  return isTrialBoot(watch, scene) || (isOpen && watch.phase.is === "baking");
 }
 
 /** Excuses first boots whose failures the base has too. Otherwise such a base would halt every version, and its own fix. */
@@ -60,7 +60,7 @@ export function excuseKnownFailures(scene: Scene, watches: readonly Watch[]): vo
   const { state, machines } = scene.room;
   const byRole = new Map<string | null, ReadonlySet<string>>();
   for (const watch of watches) {
-    const machine = watch.firstBoot === "begun" && watch.failure !== null ? machines.get(watch.envoy) : undefined;
+    const machine = watch.firstBoot === "begun" && failureOf(watch) !== null ? machines.get(watch.envoy) : undefined;
     const baseline = machine === undefined ? null : baselineFrom(machines.failedResources(watch.envoy), machine.health);
     if (baseline === null) continue;
     const known = byRole.get(watch.role) ?? failingOnBase(scene, watch, watches);

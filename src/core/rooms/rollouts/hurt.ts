@@ -10,7 +10,8 @@ import { cover } from "../../kernel/coverage.ts";
 import { allBolts, awaitedBolts, heededBolts, progressOf, progressOfAll, wavesOverTolerance } from "./gate.ts";
 import type { Scene } from "./rollout.ts";
 import { hasSilenceBudget } from "./suspects.ts";
-import { beginAttempt, markHurt, markUnheard, putInWave } from "./transitions.ts";
+import { markHurt, markUnheard, putInWave } from "./marks.ts";
+import { beginAttempt } from "./transitions.ts";
 import type { Watch } from "./watch-state.ts";
 import { failsAnew, isBaking, isExempt, wasHurtEarlier } from "./watch.ts";
 

@@ -15,27 +15,29 @@ import { judgeRefusing } from "./retries.ts";
 import type { Scene } from "./rollout.ts";
 import { onFailing, onRefusing, onRunningWell, onSilent, quotable } from "./suspects.ts";
 import {
-  becomeFailed,
-  becomeHealthy,
-  becomeProving,
   beginBake,
-  checkIn,
-  comeBack,
-  countRestart,
   endDoubt,
-  endRefusal,
   followSuccessor,
   learnBase,
   leaveCatalog,
-  liftTrouble,
   markHarmed,
   markReached,
   putInWave,
-  spendRetry,
   touch,
-  voidProof,
+} from "./marks.ts";
+import {
+  becomeFailed,
+  becomeHealthy,
+  becomeProving,
+  checkIn,
+  comeBack,
+  countRestart,
+  endRefusal,
+  liftTrouble,
+  loseHealth,
+  spendRetry,
 } from "./transitions.ts";
-import { isHealthy, troubleOf, type Watch } from "./watch-state.ts";
+import { isHealthy, refusalOf, troubleOf, type Watch } from "./watch-state.ts";
 import { areOldFailures, baselineFrom, failsAnew, isBaking, isExempt, isInRole, waveOfWatch } from "./watch.ts";
 
 /** So many later runs that have to start a service are a trouble. One alone may follow a reboot. */
@@ -86,7 +88,7 @@ export function onCheckIn(scene: Scene, machine: RolloutMachine, details: CheckI
   checkIn(room.state, watch, { hostname, given, shown }, scene.world.now);
   putInWave(watch, waveOfWatch(rollout, watch));
   // It may be heard only because somebody has undone the version under the hold.
-  if (watch.standing.is === "silent" && isHeld(scene, envoy, details)) markHarmed(room.state, watch, shown);
+  if (watch.phase.is === "silent" && isHeld(scene, envoy, details)) markHarmed(room.state, watch, shown);
   else comeBack(watch);
   if (watch.wave === null) return null;
   judgeByRecord(scene, watch, machine);
@@ -103,7 +105,7 @@ function judgeByCheckIn(scene: Scene, watch: Watch, machine: RolloutMachine, det
     return;
   }
   if (!hasLastRun(machine, details) || mayOweReport(scene, watch, machine, details)) return;
-  endRefusal(scene.room.state, watch, scene.world.now);
+  if (refusalOf(watch) !== null) endRefusal(scene.room.state, watch, scene.world.now);
   markReached(scene.room.state, watch);
   if (troubleOf(watch) === null && !failsAnew(machine, watch, scene)) onHeardWell(scene, watch, watch.wave ?? 0);
 }
@@ -114,15 +116,13 @@ function judgeByCheckIn(scene: Scene, watch: Watch, machine: RolloutMachine, det
  */
 function mayOweReport(
   { world }: Scene,
-  { standing }: Watch,
+  { phase }: Watch,
   { health }: RolloutMachine,
   details: CheckInDetails,
 ): boolean {
   if (details.owesReport === true) return true;
   const isBehind = details.mark === undefined && details.reported < health.lastNumber;
-  return (
-    isBehind && standing.is === "proving" && world.now - standing.bakedAt < unconfirmedCheckins * world.config.checkinUs
-  );
+  return isBehind && phase.is === "proving" && world.now - phase.bakedAt < unconfirmedCheckins * world.config.checkinUs;
 }
 
 /** Whether a machine that checks in has a hold, or is about to be told of one. */
@@ -134,7 +134,7 @@ export function isHeld({ world }: Scene, envoy: EnvoyId, { holds }: CheckInDetai
 export function carryOver(scene: Scene, watch: Watch): void {
   const { room, world } = scene;
   // A loss on the same catalog still counts, or each unrelated merge would let a role lose one more.
-  const isOver = watch.standing.is === "lost" ? !isInRole(watch, scene.rollout) : room.machines.isRemoved(watch.envoy);
+  const isOver = watch.phase.is === "lost" ? !isInRole(watch, scene.rollout) : room.machines.isRemoved(watch.envoy);
   if (isOver || watch.firstBoot === "failed") return dropWatch(room.state, watch);
   followSuccessor(room.state, watch);
   putInWave(watch, waveOfWatch(scene.rollout, watch));
@@ -151,7 +151,7 @@ export function carryOver(scene: Scene, watch: Watch): void {
 function hasRecovered(watch: Watch, scene: Scene): boolean {
   const machine = scene.room.machines.get(watch.envoy);
   return (
-    watch.standing.is !== "silent" && machine?.health.fingerprint === watch.given && !failsAnew(machine, watch, scene)
+    watch.phase.is !== "silent" && machine?.health.fingerprint === watch.given && !failsAnew(machine, watch, scene)
   );
 }
 
@@ -160,7 +160,7 @@ function onHeardWell(scene: Scene, watch: Watch, wave: number): void {
   if (isHealthy(watch) || watch.appliedAt === null) return;
   if (world.now - watch.appliedAt >= recoveryCheckins * world.config.checkinUs) endDoubt(room.state, watch);
   if (world.now < watch.appliedAt + rollout.bakeUs(wave, world)) return;
-  becomeProving(watch, world.now);
+  if (watch.phase.is === "baking") becomeProving(watch, world.now);
   if (world.now < healthyFrom(scene, watch, wave)) return;
   becomeHealthy(room.state, watch);
 }
@@ -171,13 +171,13 @@ function onHeardWell(scene: Scene, watch: Watch, wave: number): void {
  * that is out of step with its check-ins runs 1.25 intervals after its last run at the latest, and with authors a pause
  * may put that run off.
  */
-export function healthyFrom({ rollout, world }: Scene, { appliedAt, standing }: Watch, wave: number): number {
-  if (appliedAt === null || standing.is !== "proving") return Infinity;
+export function healthyFrom({ rollout, world }: Scene, { appliedAt, phase }: Watch, wave: number): number {
+  if (appliedAt === null || phase.is !== "proving") return Infinity;
   const { checkinUs } = world.config;
   // A version that turns authors off may take over a bake that began under them.
   const pauseUs = [rollout.candidate, rollout.base].some((one) => servedRelease(one)?.isOn) ? signedPause : 0;
   return Math.max(
-    standing.bakedAt + pauseUs + checkinUs / 2,
+    phase.bakedAt + pauseUs + checkinUs / 2,
     appliedAt + rollout.bakeUs(wave, world) + proofCheckins * checkinUs,
   );
 }
@@ -186,8 +186,9 @@ export function healthyFrom({ rollout, world }: Scene, { appliedAt, standing }: 
 export function judgeByRecord(scene: Scene, watch: Watch, machine: RolloutMachine): void {
   const hasRun = machine.health.fingerprint === scene.rollout.wanted(watch.hostname);
   if (hasRun) beginBake(watch, scene.world.now);
-  if (whyNoWrites(scene.world) !== null) voidProof(watch);
-  if (watch.refusal !== null) judgeRefusing(scene, watch, machine);
+  // A bolt that cannot write refuses runs. So it proves nothing that no failure was reported.
+  if (watch.phase.is === "proving" && whyNoWrites(scene.world) !== null) loseHealth(scene.room.state, watch);
+  if (refusalOf(watch) !== null) judgeRefusing(scene, watch, machine);
   else if (hasRun && failsAnew(machine, watch, scene)) onFailingRecord(scene, watch);
   else if (hasRun && !isHealthy(watch)) onRunningWell(scene, watch);
   if (machine.isOffline) onSilent(scene, watch);
@@ -205,7 +206,8 @@ export function onRun(scene: Scene, envoy: EnvoyId, run: Run, before: Health): v
   const { room, rollout } = scene;
   const watch = room.state.watches.get(envoy);
   if (watch === undefined || watch.wave === null) return;
-  const isRefusedAgain = watch.refusal?.isPushed === true && run.trigger === "push" && run.refusedPolicy !== undefined;
+  const isRefusedAgain =
+    refusalOf(watch)?.isPushed === true && run.trigger === "push" && run.refusedPolicy !== undefined;
   if (isRefusedAgain) spendRetry(room.state, watch);
   if (run.refusedPolicy === rollout.version.version) return onRefusing(scene, watch, failureIn(run));
   if (run.fingerprint === rollout.wanted(watch.hostname)) return onRunOfCandidate(scene, watch, run, before);
@@ -220,7 +222,7 @@ export function onRun(scene: Scene, envoy: EnvoyId, run: Run, before: Health): v
 
 function onRunOfCandidate(scene: Scene, watch: Watch, run: Run, before: Health): void {
   const { room, rollout, world } = scene;
-  if (run.refusedPolicy === undefined) endRefusal(room.state, watch, world.now);
+  if (run.refusedPolicy === undefined && refusalOf(watch) !== null) endRefusal(room.state, watch, world.now);
   beginBake(watch, world.now);
   // A machine that the run has cut off reports it too, but only after its guard has waited and reverted.
   if (watch.givenAt !== null && toMs(world.now) - toMs(watch.givenAt) < rollout.guardMs) markReached(room.state, watch);

@@ -12,14 +12,14 @@ import { roundSoon } from "./round.ts";
 import type { RolloutsRoom } from "./state.ts";
 import { isUnprovedCanary } from "./substitutes.ts";
 import { becomeLost, leaveWell } from "./transitions.ts";
-import { isHealthy, troubleOf } from "./watch-state.ts";
+import { failureOf, isHealthy, troubleOf } from "./watch-state.ts";
 import { isExcused, isExempt, isInRole } from "./watch.ts";
 
 export function isSuspect(room: RolloutsRoom, envoy: EnvoyId, world: World): boolean {
   const watch = room.state.watches.get(envoy);
   const scene = sceneOf(room, world);
   if (watch === undefined) return scene !== null && awaitsSubstitute(scene, envoy);
-  if (watch.standing.is === "lost") return false;
+  if (watch.phase.is === "lost") return false;
   // Just after a start the candidate may not be served yet.
   if (scene === null) return room.state.progress?.hasLeftovers !== true;
   return scene.rollout.isLoading || (watch.wave !== null && !isExempt(watch) && !isExcused(watch, scene));
@@ -36,7 +36,8 @@ export function onSignedOff(room: RolloutsRoom, envoy: EnvoyId, world: World): v
   const watch = state.watches.get(envoy);
   if (watch === undefined) return;
   const { hasRunWell, hasBaked, isInDoubt } = watch.past;
-  const isWell = isHealthy(watch) || (troubleOf(watch) === null && watch.failure === null && hasRunWell && !isInDoubt);
+  const isWell =
+    isHealthy(watch) || (troubleOf(watch) === null && failureOf(watch) === null && hasRunWell && !isInDoubt);
   if (isWell) leaveWell(state, watch);
   if (isWell && !hasBaked) cover("a machine signed off during its bake");
   else if (isWell && isInRole(watch, rolloutIn(world))) becomeLost(state, watch);

@@ -19,7 +19,7 @@ import type { MemberReply } from "../gather.ts";
 import { whyGone } from "../gone-bolts.ts";
 import { allBolts } from "./gate.ts";
 import type { RolloutsRoom, RolloutsState } from "./state.ts";
-import { isAway, troubleOf, type Watch } from "./watch-state.ts";
+import { failureOf, isAway, refusalOf, troubleOf, type Watch } from "./watch-state.ts";
 
 type Named = MissingMachines["first"][number];
 
@@ -51,14 +51,14 @@ export function listMissing(room: RolloutsRoom, world: World): MissingMachines {
 }
 
 function whyUnwell(watch: Watch, { machines }: RolloutsRoom): MissingReason | null {
-  const { envoy, past, failure, refusal, appliedAt } = watch;
+  const { envoy, past, appliedAt } = watch;
   const machine = machines.get(envoy);
-  if (watch.standing.is === "lost" && past.hasLeftWell) return null;
+  if (watch.phase.is === "lost" && past.hasLeftWell) return null;
   // One that has left was retired, or is on the list of its new bolt, unless it has vanished during its bake.
   if (machine === undefined) return isAway(watch) && !past.hasBaked ? "silent" : null;
-  if (refusal !== null) return "refuses";
+  if (refusalOf(watch) !== null) return "refuses";
   if (machine.isOffline || isAway(watch)) return "silent";
-  if (failure !== null || troubleOf(watch) === "restarting") return "failing";
+  if (failureOf(watch) !== null || troubleOf(watch) === "restarting") return "failing";
   return appliedAt === null ? "pending" : null;
 }
 

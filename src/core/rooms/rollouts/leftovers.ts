@@ -15,9 +15,9 @@ const saveDelay = ofMs(5_000);
 /** Drops all other watches at the end of a rollout. */
 export function keepLeftovers({ state, machines }: RolloutsRoom, { policy }: World): void {
   const kept = [...state.watches.values()].filter(
-    ({ envoy, hostname, given, standing }) =>
-      standing.is !== "healthy" &&
-      standing.is !== "lost" &&
+    ({ envoy, hostname, given, phase }) =>
+      phase.is !== "healthy" &&
+      phase.is !== "lost" &&
       machines.get(envoy) !== undefined &&
       given !== policy?.fingerprintFor(hostname),
   );

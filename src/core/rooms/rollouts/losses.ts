@@ -66,8 +66,8 @@ function judgeGone(scene: Scene, watches: readonly Watch[]): readonly Hostname[]
   for (const [role, counts] of state.roles.counts) for (const key of [role, fleet]) addTo(ledger, key, counts);
   const round: Round = { watches, ledger, bare: new Set() };
   return watches.flatMap((watch) => {
-    const { envoy, hostname, role, standing, past } = watch;
-    const isJudged = standing.is !== "lost" && standing.is !== "failed" && !isExempt(watch) && !isExcused(watch, scene);
+    const { envoy, hostname, role, phase, past } = watch;
+    const isJudged = phase.is !== "lost" && phase.is !== "failed" && !isExempt(watch) && !isExcused(watch, scene);
     const isRetired = past.hasBaked && scene.room.machines.isRemoved(envoy);
     if (!isJudged || !isGone(watch, scene) || isRetired || pauses.isHeld(envoy)) return [];
     becomeAway(state, watch, world.now);
@@ -80,7 +80,7 @@ function judgeGone(scene: Scene, watches: readonly Watch[]): readonly Hostname[]
       becomeLost(state, watch);
       return [];
     }
-    liftTrouble(state, watch);
+    if (watch.phase.is === "silent") liftTrouble(state, watch);
     state.roles.pending.add(envoy);
     return hostname;
   });
@@ -94,7 +94,7 @@ function hasJustGone(watch: Watch, scene: Scene): boolean {
 /** A run may succeed on a new machine that does not work. The bakes of older machines say nothing about that. */
 function isSecondLostBoot(watch: Watch, watches: readonly Watch[], ledger: Roles): boolean {
   if (!isTriedBoot(watch) || countsOf(ledger, watch.role).booted > 0) return false;
-  return watches.some((one) => one.role === watch.role && isTriedBoot(one) && one.standing.is === "lost");
+  return watches.some((one) => one.role === watch.role && isTriedBoot(one) && one.phase.is === "lost");
 }
 
 /** A first boot may include a reboot. If the machine stays away, the cloud's health check has probably ended it. */

@@ -42,7 +42,7 @@ export function offerFor(
   const watch = scene.room.state.watches.get(machine.envoy);
   // A guard could only take a first boot back to nothing, and would keep the agent from repeating its first run.
   if (watch?.given === held && watch.firstBoot !== null) return offer;
-  const hasBaked = watch?.given === held && (watch.past.hasBaked || watch.standing.is === "proving");
+  const hasBaked = watch?.given === held && (watch.past.hasBaked || watch.phase.is === "proving");
   const silenceMs = hasBaked ? guardLimits.bakedFactor * guardMs : guardMs;
   return { ...offer, guard: { silenceMs, base } };
 }

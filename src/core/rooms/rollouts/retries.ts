@@ -11,7 +11,7 @@ import type { Scene } from "./rollout.ts";
 import type { RolloutsContext } from "./state.ts";
 import { hasFailureLasted, onRefusing } from "./suspects.ts";
 import { awaitRetry, orderRetry, pushRetry, spendRetry } from "./transitions.ts";
-import type { Watch } from "./watch-state.ts";
+import { refusalOf, type Watch } from "./watch-state.ts";
 import { areOldFailures, isExcused, isExempt } from "./watch.ts";
 
 /** The share of the refusing machines that try again at once, in case the version is to blame. */
@@ -24,14 +24,14 @@ export function judgeRefusing(scene: Scene, watch: Watch, machine: RolloutMachin
     cover("a resume had a machine try a version again");
     orderRetry(room.state, watch, orders.excused.get(watch.envoy) ?? 0);
   }
-  const isFailingOn = watch.refusal?.retry === "granted" && !isPushed(watch) && !isReady(scene, watch);
+  const isFailingOn = refusalOf(watch)?.retry === "granted" && !isPushed(watch) && !isReady(scene, watch);
   awaitRetry(room.state, watch, isFailingOn, world.now);
   if (hasFailureLasted(watch, scene)) spendRetry(room.state, watch);
   onRefusing(scene, watch);
 }
 
-function isPushed({ refusal }: Watch): boolean {
-  return refusal?.isPushed === true;
+function isPushed(watch: Watch): boolean {
+  return refusalOf(watch)?.isPushed === true;
 }
 
 /** An agent heeds a push only once it has reported its refusal. Without an order, it also has to be well on the base. */
@@ -39,7 +39,7 @@ function isReady({ room }: Scene, watch: Watch): boolean {
   const failed = room.machines.failedResources(watch.envoy) ?? [];
   const others = failed.filter((id) => id !== refusalId);
   if (others.length === failed.length) return false;
-  return watch.refusal?.retry === "ordered" || isExempt(watch) || areOldFailures(others, watch);
+  return refusalOf(watch)?.retry === "ordered" || isExempt(watch) || areOldFailures(others, watch);
 }
 
 /** A pause, or a halt for silence, does not stop retries: only they can end it. */
@@ -47,7 +47,7 @@ export function pushRetries(scene: Scene, awaited: readonly Watch[], ctx: Rollou
   const { room, orders, world } = scene;
   const isHalted = room.state.isActing || orders.halts.some(({ act }) => act.why !== "silent");
   const isOnline = ({ envoy }: Watch): boolean => room.machines.get(envoy)?.isOffline === false;
-  const refusing = awaited.filter((watch) => watch.refusal !== null && isOnline(watch));
+  const refusing = awaited.filter((watch) => refusalOf(watch) !== null && isOnline(watch));
   if (refusing.length === 0 || isHalted || !canGive(world) || world.restore.isBehind()) return;
   const pauses = world.pauses();
   const free = Math.ceil(retriedAtOnce * refusing.length) - refusing.filter(isPushed).length;
@@ -56,6 +56,6 @@ export function pushRetries(scene: Scene, awaited: readonly Watch[], ctx: Rollou
     .slice(0, Math.max(0, free));
   if (due.length === 0) return;
   cover("a bolt had a machine try a version again");
-  for (const watch of due) pushRetry(watch);
+  for (const watch of due) pushRetry(room.state, watch);
   ctx.emit({ type: "retry", envoys: due.map(({ envoy }) => envoy) });
 }

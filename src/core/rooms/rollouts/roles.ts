@@ -13,7 +13,7 @@ import type { Hostname } from "../../pattern/hostname.ts";
 import { heededBolts, isReporting, otherBolts } from "./gate.ts";
 import type { Scene } from "./rollout.ts";
 import type { Roles, RolloutsState } from "./state.ts";
-import { isTriedBoot, type Watch } from "./watch-state.ts";
+import { failureOf, isTriedBoot, refusalOf, type Watch } from "./watch-state.ts";
 import { failsAnew, isBaking, isInRole } from "./watch.ts";
 
 const namedMax = 10;
@@ -31,16 +31,16 @@ export function ephemeralWatches({ room, rollout }: Scene): readonly Watch[] {
 }
 
 /** A machine that has moved is not gone, and is asked for at the other bolts (tally.ts). */
-export function isGone({ envoy, standing }: Watch, { room: { machines } }: Scene): boolean {
-  return standing.is === "lost" || (machines.get(envoy)?.isOffline ?? machines.isRemoved(envoy));
+export function isGone({ envoy, phase }: Watch, { room: { machines } }: Scene): boolean {
+  return phase.is === "lost" || (machines.get(envoy)?.isOffline ?? machines.isRemoved(envoy));
 }
 
 /** Whether the machine has run the candidate, and nothing but its absence speaks against that. */
 export function runsWell(watch: Watch, scene: Scene): boolean {
-  const { envoy, standing, past, failure, refusal, restarts } = watch;
+  const { envoy, phase, past, restarts } = watch;
   const machine = scene.room.machines.get(envoy);
-  if (standing.is === "failed" || failure !== null || refusal !== null || past.isInDoubt || !past.hasRunWell)
-    return false;
+  const hasFault = phase.is === "failed" || failureOf(watch) !== null || refusalOf(watch) !== null;
+  if (hasFault || past.isInDoubt || !past.hasRunWell) return false;
   // A cloud ends a machine whose service keeps dying before a second restart can show that.
   if (restarts > 0 && !past.hasBaked) return false;
   return machine === undefined || !failsAnew(machine, watch, scene);
@@ -63,20 +63,20 @@ export function addTo(roles: Roles, role: string | null, more: Partial<RoleCount
 }
 
 /** A machine that has baked and then signed off, as in an evening's scale-in, says nothing against the version. */
-export function isLoss({ standing, past }: Watch): boolean {
-  return standing.is === "lost" && !(past.hasLeftWell && past.hasBaked);
+export function isLoss({ phase, past }: Watch): boolean {
+  return phase.is === "lost" && !(past.hasLeftWell && past.hasBaked);
 }
 
 function countOwn(scene: Scene, watches: readonly Watch[]): Roles {
   const roles: Roles = new Map();
   for (const watch of watches) {
-    const { role, standing, past, firstBoot } = watch;
+    const { role, phase, past, firstBoot } = watch;
     addTo(roles, role, {
       baked: Number(past.hasBaked),
       baking: Number(isAboutToBake(watch, scene)),
       lost: Number(isLoss(watch)),
       vanished: Number(isLoss(watch) && !past.hasLeftWell),
-      boots: Number(isTriedBoot(watch) && standing.is !== "lost"),
+      boots: Number(isTriedBoot(watch) && phase.is !== "lost"),
       booted: Number(isTriedBoot(watch) && firstBoot === "passed" && (past.hasBaked || isAboutToBake(watch, scene))),
     });
   }

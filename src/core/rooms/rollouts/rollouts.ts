@@ -58,8 +58,8 @@ import {
 } from "./state.ts";
 import { briefOf, endedStatus, isBlocked, statusOf, summed, versionFor } from "./status.ts";
 import { appoint, vacancyFor } from "./substitutes.ts";
-import { markNewcomer, putInWave } from "./transitions.ts";
-import { troubleOf } from "./watch-state.ts";
+import { markNewcomer, putInWave } from "./marks.ts";
+import { failureOf, troubleOf } from "./watch-state.ts";
 import { waveOfWatch } from "./watch.ts";
 
 /** What this room reads of the policy room. */
@@ -374,7 +374,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     const waiter = state.waiters.get(envoy);
     if (waiter !== undefined) waiter.pushedAt = null;
     // Nobody is given the candidate before the round has counted this failure.
-    const isUnwell = watch !== undefined && (troubleOf(watch) !== null || watch.failure !== null);
+    const isUnwell = watch !== undefined && (troubleOf(watch) !== null || failureOf(watch) !== null);
     if (state.ramp !== null && isUnwell) state.ramp.allowance = 0;
     roundSoon(state, world);
   }
@@ -399,7 +399,7 @@ function noteCheckIn(scene: Scene, machine: RolloutMachine, details: CheckInDeta
   const { room, world } = scene;
   const { state } = room;
   const { envoy, hostname } = machine;
-  const wasHealthy = state.watches.get(envoy)?.standing.is === "healthy";
+  const wasHealthy = state.watches.get(envoy)?.phase.is === "healthy";
   const isNew = isNewcomer(scene, machine, details);
   const isBoot = offer.step === "record" && startsOnCandidate(scene, machine, details);
   const lost = offer.step === "record" ? vacancyFor(scene, machine) : undefined;
@@ -425,5 +425,5 @@ function noteCheckIn(scene: Scene, machine: RolloutMachine, details: CheckInDeta
   const isRecovered =
     silencedIn(scene).has(envoy) && !isHeld(scene, envoy, details) && (watch === null || letsWavePass(watch, scene));
   if (isRecovered) state.recovered.add(envoy);
-  if (isRecovered || (watch?.standing.is === "healthy" && !wasHealthy)) roundSoon(state, world);
+  if (isRecovered || (watch?.phase.is === "healthy" && !wasHealthy)) roundSoon(state, world);
 }

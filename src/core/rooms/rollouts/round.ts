@@ -29,7 +29,8 @@ import type { Scene } from "./rollout.ts";
 import { applySilenceBudget, silentWithinBudget } from "./silence.ts";
 import type { RolloutsContext, RolloutsState, SavedProgress } from "./state.ts";
 import { answersFor, namesOfTroubled, tallyOf, type Tally } from "./tally.ts";
-import { markPushed, passOver } from "./transitions.ts";
+import { markPushed } from "./marks.ts";
+import { passOver } from "./transitions.ts";
 import type { Watch } from "./watch-state.ts";
 import { roleOf } from "../../pattern/ephemeral.ts";
 
@@ -271,7 +272,7 @@ function pushMachines(scene: Scene, due: readonly EnvoyId[], { baking }: Tally, 
   const baked = baking.filter((watch) => world.now >= healthyFrom(scene, watch, watch.wave ?? 0));
   const all = [
     ...due.map((envoy) => ({ envoy, one: room.state.waiters.get(envoy) })),
-    ...baked.map((one) => ({ envoy: one.envoy, one })),
+    ...baked.map(({ envoy, phase }) => ({ envoy, one: phase.is === "proving" ? phase : undefined })),
   ];
   for (const { envoy, one } of all.filter((each) => mayPush(each.one, world)).slice(0, pushesMax)) {
     if (one !== undefined) markPushed(one, world.now);

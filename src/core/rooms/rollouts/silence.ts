@@ -19,7 +19,7 @@ export function applySilenceBudget(scene: Scene, tally: Tally): boolean {
   const excess = suspectCount(scene, "silent") - budgetFor(scene, "silent");
   state.tooSilentSince = excess > 0 ? (state.tooSilentSince ?? world.now) : null;
   if (!hasLasted(state.tooSilentSince, scene)) {
-    const relieved = silentWithinBudget(scene, tally).filter(({ standing }) => standing.is === "silent");
+    const relieved = silentWithinBudget(scene, tally).filter(({ phase }) => phase.is === "silent");
     for (const watch of relieved) liftTrouble(state, watch);
     return relieved.length > 0;
   }
@@ -36,7 +36,7 @@ export function applySilenceBudget(scene: Scene, tally: Tally): boolean {
 
 /** This bolt's silent machines that have a budget, if it takes all those of the fleet. No halt stands for them then. */
 export function silentWithinBudget(scene: Scene, { suspects, troubled }: Tally): readonly Watch[] {
-  const own = [...suspects.silent, ...troubled.filter(({ standing }) => standing.is === "silent")];
+  const own = [...suspects.silent, ...troubled.filter(({ phase }) => phase.is === "silent")];
   if (own.length === 0 || heededBolts(scene).some((bolt) => progressOf(scene, bolt) === undefined)) return [];
   // A bolt that has restarted finds its machines silent one by one, while the halts still name them all.
   const all = Math.max(own.length + countedAt(scene, otherBolts(scene), "silent"), silencedIn(scene).size);

@@ -20,17 +20,20 @@ import { troubles } from "../../roster/rollout-rows.ts";
 import { roleOf } from "../../pattern/ephemeral.ts";
 import {
   contradictionIn,
+  failureOf,
   firstBoots,
   isHealthy,
   newAttempt,
+  refusalOf,
   retries,
   type Baseline,
   type Failed,
+  type Faults,
   type FirstBoot,
   type Past,
   type Retry,
-  type Standing,
   type Watch,
+  type WatchPhase,
 } from "./watch-state.ts";
 
 interface StoredPast extends Partial<Omit<Past, "hasRefused">> {
@@ -103,8 +106,10 @@ const watchForm = recordForm<StoredWatch>({
 export function readPage(text: string, page: number): readonly (Watch | null)[] {
   const items = parseAs<unknown[]>(Array.isArray, text) ?? [null];
   return items.map((item) => {
-    const watch = watchForm(item) ? watchOf(item, page, true) : null;
-    return watch !== null && contradictionIn(watch) === null ? watch : null;
+    if (!watchForm(item)) return null;
+    const watch = watchOf(item, page, true);
+    const hasLostFault = !("failure" in watch.phase) && [item.past?.isFailing, item.past?.isRefusing].includes(true);
+    return hasLostFault || contradictionIn(watch) !== null ? null : watch;
   });
 }
 
@@ -112,11 +117,10 @@ export function watchOf(stored: StoredWatch, page: number, isSaved: boolean): Wa
   const { envoy, hostname, given, shown, before, baseline = null, harmedBy = null, hurtBy = null } = stored;
   const { resumesUsed = 0, isNewcomer = false, isPassedOver = false } = stored;
   const { isFailing = false, isRefusing = false, retry, ...past } = stored.past ?? impliedPast(stored);
+  const failure = isFailing ? { since: null, heardAt: null } : null;
   return {
     ...newAttempt,
-    standing: standingOf(stored),
-    failure: isFailing ? { since: null } : null,
-    refusal: isRefusing ? { retry: retry ?? "spent", isPushed: false } : null,
+    phase: phaseOf(stored, { failure, refusal: isRefusing ? { retry: retry ?? "spent", isPushed: false } : null }),
     past: { ...newAttempt.past, ...past, hasRefused: retry !== undefined },
     envoy,
     hostname,
@@ -143,21 +147,22 @@ function impliedPast({ isHealthy: hasBaked }: StoredWatch): StoredPast {
   return { hasReached: hasBaked, hasRunWell: hasBaked, hasBaked };
 }
 
-function standingOf(stored: StoredWatch): Standing {
-  if (stored.trouble !== undefined) return { is: "failed", how: stored.trouble, awaySince: null };
+function phaseOf(stored: StoredWatch, faults: Faults): WatchPhase {
+  if (stored.trouble !== undefined) return { is: "failed", how: stored.trouble, awaySince: null, ...faults };
   if (stored.isLost === true) return { is: "lost" };
-  return { is: stored.isHealthy ? "healthy" : "baking" };
+  return stored.isHealthy ? { is: "healthy" } : { is: "baking", ...faults };
 }
 
 export function storedPart(watch: Watch): StoredWatch {
-  const { envoy, hostname, given, shown, before, standing, failure, refusal } = watch;
+  const { envoy, hostname, given, shown, before, phase } = watch;
+  const refusal = refusalOf(watch);
   const { baseline, harmedBy, hurtBy, resumesUsed, isNewcomer, isPassedOver, firstBoot, standsFor } = watch;
   const { hasRefused, ...rest } = watch.past;
   const retry = hasRefused ? (refusal?.retry ?? "spent") : null;
-  const past = unusual({ ...rest, isFailing: failure !== null, isRefusing: refusal !== null, retry });
-  const trouble = standing.is === "failed" ? standing.how : null;
+  const past = unusual({ ...rest, isFailing: failureOf(watch) !== null, isRefusing: refusal !== null, retry });
+  const trouble = phase.is === "failed" ? phase.how : null;
   const more = unusual({ trouble, baseline, harmedBy, hurtBy, resumesUsed, isNewcomer, isPassedOver });
-  const ofRole = unusual({ isLost: standing.is === "lost", firstBoot, standsFor });
+  const ofRole = unusual({ isLost: phase.is === "lost", firstBoot, standsFor });
   return { envoy, hostname, given, shown, before, isHealthy: isHealthy(watch), past, ...more, ...ofRole };
 }
 

@@ -10,7 +10,8 @@ import type { Hostname } from "../../pattern/hostname.ts";
 import { rolesReportLimits } from "../../protocol/rollout-roles.ts";
 import { countsOf, isAboutToBake, isGone, isLoss, substitutesElsewhere } from "./roles.ts";
 import type { Scene } from "./rollout.ts";
-import { revive, standIn } from "./transitions.ts";
+import { standIn } from "./marks.ts";
+import { revive } from "./transitions.ts";
 import type { Watch } from "./watch-state.ts";
 import { baselineFrom, isBaking } from "./watch.ts";
 
@@ -37,10 +38,10 @@ function needsSubstitute(scene: Scene, { hostname, role }: Lost, watches: readon
 export function reviewSubstitutes(scene: Scene, watches: readonly Watch[]): void {
   const moved = new Map(substitutesElsewhere(scene).map(({ lost, substitute }) => [substitute, lost]));
   for (const watch of watches) {
-    const { hostname, standing, past, standsFor } = watch;
+    const { hostname, phase, past, standsFor } = watch;
     const lost = standsFor === null ? moved.get(hostname) : undefined;
     if (lost !== undefined) appoint(scene, watch, lost);
-    const isLostCanary = standing.is === "lost" && !past.hasBaked && isUnprovedCanary(scene, hostname);
+    const isLostCanary = phase.is === "lost" && !past.hasBaked && isUnprovedCanary(scene, hostname);
     if (isLostCanary && lacksSubstitute(scene, watch, watches)) revive(scene.room.state, watch);
   }
 }

@@ -28,7 +28,7 @@ import {
   loseHealth,
   passRun,
 } from "./transitions.ts";
-import { isAway, troubleOf, type Watch } from "./watch-state.ts";
+import { failureOf, isAway, refusalOf, troubleOf, type Watch } from "./watch-state.ts";
 import { isExcused, isExempt, wasHurtEarlier } from "./watch.ts";
 
 /** The characters of a failure that a halt quotes. */
@@ -39,7 +39,7 @@ export function suspicionAbout(watch: Watch, scene: Scene): Suspicion | null {
   if (!scene.rollout.hasBudgets || troubleOf(watch) !== null || isExcused(watch, scene)) return null;
   if (isAway(watch)) return "silent";
   // Nothing would tell that an exempt machine has recovered.
-  return watch.past.isInDoubt && (watch.refusal !== null || !isExempt(watch)) ? "failed" : null;
+  return watch.past.isInDoubt && (refusalOf(watch) !== null || !isExempt(watch)) ? "failed" : null;
 }
 
 export function hasLasted(since: Micros | null, { world }: Scene): boolean {
@@ -47,8 +47,8 @@ export function hasLasted(since: Micros | null, { world }: Scene): boolean {
 }
 
 /** Checks tend to fail while a machine shuts down. So a failure lasts only if the machine has gone on checking in. */
-export function hasFailureLasted({ failure, heardAt }: Watch, scene: Scene): boolean {
-  const failingSince = failure?.since ?? null;
+export function hasFailureLasted(watch: Watch, scene: Scene): boolean {
+  const { since: failingSince = null, heardAt } = failureOf(watch) ?? {};
   const heardUs = (heardAt ?? 0) - (failingSince ?? Infinity);
   return hasLasted(failingSince, scene) && heardUs > (budgets.lastingCheckins - 1) * scene.world.config.checkinUs;
 }
@@ -87,13 +87,13 @@ export function onFailing(scene: Scene, watch: Watch, detail = ""): void {
   if (isAtOnce || spells >= budgets.spells || hasFailureLasted(watch, scene)) becomeFailed(state, watch, "failed", "");
 }
 
-function isRepeating({ appliedAt, failure }: Watch, { world: { now, config } }: Scene): boolean {
-  return failure === null && now - (appliedAt ?? now) < quickRepeatsUs(config.checkinUs);
+function isRepeating(watch: Watch, { world: { now, config } }: Scene): boolean {
+  return failureOf(watch) === null && now - (watch.appliedAt ?? now) < quickRepeatsUs(config.checkinUs);
 }
 
 /** The machine's last run of the candidate has no new failure. */
 export function onRunningWell({ room, world }: Scene, watch: Watch): void {
-  if (watch.failure !== null) cover("a failure of a machine passed during a rollout");
+  if (failureOf(watch) !== null) cover("a failure of a machine passed during a rollout");
   passRun(room.state, watch, world.now);
 }
 
@@ -101,13 +101,12 @@ export function onRunningWell({ room, world }: Scene, watch: Watch): void {
 export function onRefusing(scene: Scene, watch: Watch, detail = ""): void {
   const { room, rollout, world } = scene;
   const { hasReached, hasBaked, hasRefused } = watch.past;
-  if (watch.refusal === null) {
+  if (refusalOf(watch) === null) {
     const isBakingCanary = rollout.isCanary(watch.standsFor ?? watch.hostname) && !hasBaked;
-    const mayRetry =
-      rollout.hasBudgets && hasReached && !hasRefused && !isBakingCanary && watch.standing.is !== "failed";
+    const mayRetry = rollout.hasBudgets && hasReached && !hasRefused && !isBakingCanary && watch.phase.is !== "failed";
     beginRefusal(room.state, watch, mayRetry ? "granted" : "spent", world.now, quotable(detail));
   }
-  if (watch.refusal?.retry === "spent") becomeFailed(room.state, watch, "taken-back", quotable(detail));
+  if (refusalOf(watch)?.retry === "spent") becomeFailed(room.state, watch, "taken-back", quotable(detail));
 }
 
 export function hasSilenceBudget(watch: Watch, scene: Scene): boolean {
@@ -119,9 +118,9 @@ export function hasSilenceBudget(watch: Watch, scene: Scene): boolean {
 
 export function onSilent(scene: Scene, watch: Watch): void {
   const { room, world } = scene;
-  if (isExempt(watch) && watch.refusal === null) return loseHealth(room.state, watch);
+  if (isExempt(watch) && refusalOf(watch) === null) return loseHealth(room.state, watch);
   becomeAway(room.state, watch, world.now);
-  if (!hasSilenceBudget(watch, scene)) becomeSilent(watch);
+  if (watch.phase.is === "away" && !hasSilenceBudget(watch, scene)) becomeSilent(watch);
 }
 
 /** A text as a halt has room for it. A long one loses its middle, since the cause of a failure tends to come last. */

@@ -17,8 +17,9 @@ import { isOverdue, judgeByRecord } from "./judging.ts";
 import type { Scene } from "./rollout.ts";
 import type { Suspicion, Waiter } from "./state.ts";
 import { onSilent, suspicionAbout } from "./suspects.ts";
-import { comeBack, markAwaited, miss } from "./transitions.ts";
-import { contradictionIn, isAway, isHealthy, troubleOf, type Watch } from "./watch-state.ts";
+import { markAwaited } from "./marks.ts";
+import { comeBack, miss } from "./transitions.ts";
+import { contradictionIn, failureOf, isAway, isHealthy, refusalOf, troubleOf, type Watch } from "./watch-state.ts";
 import { isAwaited, isBaking, isExcused, isExempt, isInRole } from "./watch.ts";
 
 /** A machine that has left this bolt is silent once no other has had it for so many check-in intervals. */
@@ -82,12 +83,12 @@ export function tallyOf(scene: Scene): Tally {
     if (watch.wave === null) inheritSilence(scene, watch);
     const { envoy, hostname, wave } = watch;
     if (wave === null) continue;
-    if (watch.standing.is === "lost" || room.state.roles.pending.has(envoy)) {
+    if (watch.phase.is === "lost" || room.state.roles.pending.has(envoy)) {
       tally.retired.push(watch);
       continue;
     }
     // A hold hides no failure and no silence, since the version may be why somebody works on the machine.
-    const isClean = troubleOf(watch) === null && !isAway(watch) && watch.failure === null;
+    const isClean = troubleOf(watch) === null && !isAway(watch) && failureOf(watch) === null;
     if (isClean && pauses.isHeld(envoy)) {
       cover("a machine was held after it had got the candidate");
       // It is judged anew at its first check-in after the hold.
@@ -115,7 +116,7 @@ function fillPlaces(scene: Scene, { canaries, retired }: Tally): void {
   for (const { hostname } of state.roles.vacancies) set(hostname, "waiting");
   for (const watch of state.watches.values()) {
     if (watch.standsFor === null || watch.wave === null) continue;
-    const isOver = isExcused(watch, scene) && watch.refusal === null;
+    const isOver = isExcused(watch, scene) && refusalOf(watch) === null;
     set(watch.standsFor, isOver ? "excused" : canaryState(watch, machines.get(watch.envoy)));
   }
   for (const { envoy, hostname, standsFor, past } of retired) {

@@ -1,6 +1,6 @@
 /**
  * A bolt "watches" each machine that it has given a catalog of an unfinished version, or has heard with one. This file
- * says what a watch is. Only transitions.ts changes one.
+ * says what a watch is. Only transitions.ts and marks.ts change one.
  *
  *   baking --heard well after the bake--> proving --heard well once more--> healthy
  *   proving, healthy --a run fails, or has to start a service--> baking
@@ -17,18 +17,35 @@ import type { Trouble } from "../../roster/rollout-rows.ts";
 
 export type Failed = Exclude<Trouble, "silent">;
 
+/** The last run has a new failure. `since` is null while no time counts, as during a silence. */
+export interface Failure {
+  readonly since: Micros | null;
+  /** When the machine last checked in with it. */
+  readonly heardAt: Micros | null;
+}
+
+/** What can be wrong with a machine, unless it is through its bake or excused as lost. */
+export interface Faults {
+  readonly failure: Failure | null;
+  /** Set while it says that it does not run the catalog. */
+  readonly refusal: { readonly retry: Retry; readonly isPushed: boolean } | null;
+}
+
+export const noFaults: Faults = { failure: null, refusal: null };
+
 /** `silent` and `failed` are "troubles", which count against the tolerance of the plan. */
-export type Standing =
-  | { readonly is: "baking" }
-  | { readonly is: "proving"; readonly bakedAt: Micros }
+export type WatchPhase =
+  | (Faults & { readonly is: "baking" })
+  /** `pushedAt` is when it was last asked for the check-in that completes the proof. */
+  | { readonly is: "proving"; readonly bakedAt: Micros; readonly pushedAt: Micros | null }
   | { readonly is: "healthy" }
-  | { readonly is: "away"; readonly since: Micros }
+  | (Faults & { readonly is: "away"; readonly since: Micros })
   /** A leftover of an aborted rollout has lost the time. */
-  | { readonly is: "silent"; readonly since: Micros | null }
+  | (Faults & { readonly is: "silent"; readonly since: Micros | null })
   /** The machine holds nothing up, and its record may be forgotten. The watch stays, to be counted in its role. */
   | { readonly is: "lost" }
   /** A failed machine may go offline too. It stays failed when it returns. */
-  | { readonly is: "failed"; readonly how: Failed; readonly awaySince: Micros | null };
+  | (Faults & { readonly is: "failed"; readonly how: Failed; readonly awaySince: Micros | null });
 
 /** The resources that failed on the base, and whether each run changed something there. */
 export interface Baseline {
@@ -59,11 +76,7 @@ export interface Past {
 
 /** The part of a watch that begins anew with each catalog. */
 export interface Attempt {
-  readonly standing: Standing;
-  /** Set while its last run has a new failure. `since` is null while no time counts, as during a silence. */
-  readonly failure: { readonly since: Micros | null } | null;
-  /** Set while it says that it does not run the catalog. */
-  readonly refusal: { readonly retry: Retry; readonly isPushed: boolean } | null;
+  readonly phase: WatchPhase;
   readonly past: Past;
   /** Set if the catalog was its first. After `failed` it runs the base, and still counts against the candidate. */
   readonly firstBoot: FirstBoot | null;
@@ -73,11 +86,9 @@ export interface Attempt {
   readonly restarts: number;
   /** The failure that a halt would quote. */
   readonly detail: string;
-  /** When it was last sent the catalog, when its bake began, when it last checked in, and when it was last asked to. */
+  /** When it was last sent the catalog, and when its bake began. */
   readonly givenAt: Micros | null;
   readonly appliedAt: Micros | null;
-  readonly heardAt: Micros | null;
-  readonly pushedAt: Micros | null;
   /** Since when it has kept its wave from passing without a break. */
   readonly awaitedSince: Micros | null;
   /** The replaced candidate that it had not proved, while it seems online and has not been heard since (hurt.ts). */
@@ -115,9 +126,7 @@ export interface Watch extends Attempt {
 }
 
 export const newAttempt: Attempt = {
-  standing: { is: "baking" },
-  failure: null,
-  refusal: null,
+  phase: { is: "baking", ...noFaults },
   past: {
     hasReached: false,
     hasRunWell: false,
@@ -133,14 +142,20 @@ export const newAttempt: Attempt = {
   detail: "",
   givenAt: null,
   appliedAt: null,
-  heardAt: null,
-  pushedAt: null,
   awaitedSince: null,
   unheardOn: null,
 };
 
-export function isHealthy({ standing }: Watch): boolean {
-  return standing.is === "healthy";
+export function failureOf({ phase }: Watch): Faults["failure"] {
+  return "failure" in phase ? phase.failure : null;
+}
+
+export function refusalOf({ phase }: Watch): Faults["refusal"] {
+  return "refusal" in phase ? phase.refusal : null;
+}
+
+export function isHealthy({ phase }: Watch): boolean {
+  return phase.is === "healthy";
 }
 
 /** Whether the machine tests the version at its first boot. One that fails as the base does leaves it untried. */
@@ -148,15 +163,15 @@ export function isTriedBoot({ firstBoot, baseline }: Watch): boolean {
   return firstBoot !== null && baseline === null;
 }
 
-export function troubleOf({ standing }: Watch): Trouble | null {
-  if (standing.is === "failed") return standing.how;
-  return standing.is === "silent" ? "silent" : null;
+export function troubleOf({ phase }: Watch): Trouble | null {
+  if (phase.is === "failed") return phase.how;
+  return phase.is === "silent" ? "silent" : null;
 }
 
 /** Since when the machine has been offline, as far as this process knows; null if it is not. */
-export function awaySince({ standing }: Watch): Micros | null {
-  if (standing.is === "failed") return standing.awaySince;
-  return standing.is === "away" || standing.is === "silent" ? standing.since : null;
+export function awaySince({ phase }: Watch): Micros | null {
+  if (phase.is === "failed") return phase.awaySince;
+  return phase.is === "away" || phase.is === "silent" ? phase.since : null;
 }
 
 export function isAway(watch: Watch): boolean {
@@ -165,13 +180,10 @@ export function isAway(watch: Watch): boolean {
 
 /** Names fields of a watch that do not go together; null if all do. */
 export function contradictionIn(watch: Watch): string | null {
-  const { standing, failure, refusal, past, firstBoot, role, before, baseline } = watch;
-  const isPastBake = standing.is === "proving" || standing.is === "healthy";
-  if (isPastBake && (failure !== null || refusal !== null)) return "a machine is through its bake, and fails";
-  if (standing.is === "healthy" && !past.hasBaked) return "a machine is healthy without a bake";
-  if (refusal !== null && !past.hasRefused) return "a machine refuses a version, and has never refused it";
-  if (standing.is === "lost" && (role === null || failure !== null))
-    return "a permanent or failing machine is excused as lost";
+  const { phase, past, firstBoot, role, before, baseline } = watch;
+  if (phase.is === "healthy" && !past.hasBaked) return "a machine is healthy without a bake";
+  if (refusalOf(watch) !== null && !past.hasRefused) return "a machine refuses a version, and has never refused it";
+  if (phase.is === "lost" && role === null) return "a permanent machine is excused as lost";
   if (firstBoot === "begun" && past.hasRunWell) return "a machine has run well, and its first boot goes on";
   return baseline !== null && before !== "failing" ? "a machine has old failures, and was not failing" : null;
 }

@@ -3,7 +3,7 @@ import type { RolloutMachine } from "../../fleet-model/rollout.ts";
 import { wholeRun } from "../../fleet-model/run-series.ts";
 import { isFailing, type Health } from "../../fleet-model/run.ts";
 import type { Rollout, Scene } from "./rollout.ts";
-import { isAway, isHealthy, troubleOf, type Baseline, type Watch } from "./watch-state.ts";
+import { isAway, isHealthy, refusalOf, troubleOf, type Baseline, type Watch } from "./watch-state.ts";
 
 /** So many runs in a row with changes make a machine `drifting`. */
 export const driftingAfter = 2;
@@ -59,7 +59,7 @@ export function isExcused({ envoy, resumesUsed }: Watch, { orders }: Scene): boo
 /** Whether a machine has yet to prove healthy. A troubled one is counted against the tolerance instead. */
 export function isBaking(watch: Watch, scene: Scene): boolean {
   const isJudged = !isExempt(watch) && !isExcused(watch, scene);
-  return !isHealthy(watch) && watch.standing.is !== "lost" && troubleOf(watch) === null && isJudged;
+  return !isHealthy(watch) && watch.phase.is !== "lost" && troubleOf(watch) === null && isJudged;
 }
 
 /**
@@ -69,7 +69,7 @@ export function isBaking(watch: Watch, scene: Scene): boolean {
 export function isAwaited(watch: Watch, scene: Scene): boolean {
   if (isAway(watch)) return false;
   // WV-124: finished means delivered.
-  if (watch.refusal !== null) return troubleOf(watch) === null && !isExcused(watch, scene);
+  if (refusalOf(watch) !== null) return troubleOf(watch) === null && !isExcused(watch, scene);
   const hasPassedOnce = scene.rollout.hasBudgets && watch.past.hasBaked;
   return isBaking(watch, scene) && !hasPassedOnce && !watch.isNewcomer;
 }
