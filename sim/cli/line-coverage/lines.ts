@@ -14,9 +14,20 @@ export interface CountedLine {
 const states = { outside: 0, missed: 1, reached: 2 } as const;
 const withoutCode = /^\s*(?:$|\/\/|\/?\*|[\]})\s;,]+$)/u;
 
+/** Leaves out the file itself, and the initializers of classes, whose names are in angle brackets. */
+export function writtenFunctions(all: readonly Profiler.FunctionCoverage[]): Profiler.FunctionCoverage[] {
+  return all.filter(({ functionName, ranges }) => !functionName.startsWith("<") && ranges[0]?.startOffset !== 0);
+}
+
+/** The lines of both, reached if either has reached them. */
+export function joined(before: readonly CountedLine[], lines: readonly CountedLine[]): CountedLine[] {
+  const byNumber = new Map(before.map((line) => [line.number, line]));
+  for (const line of lines) if (byNumber.get(line.number)?.isReached !== true) byNumber.set(line.number, line);
+  return [...byNumber.values()].sort((a, b) => a.number - b.number);
+}
+
 export function countedLines(text: string, functions: readonly Profiler.FunctionCoverage[]): CountedLine[] {
-  // The first function is the file itself, and names in angle brackets are the initializers of classes.
-  const written = functions.slice(1).filter(({ functionName }) => !functionName.startsWith("<"));
+  const written = writtenFunctions(functions);
   const length = (range: Profiler.CoverageRange): number => range.endOffset - range.startOffset;
   const stateAt = new Uint8Array(text.length);
   // An inner range overrides the one around it.

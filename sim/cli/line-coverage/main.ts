@@ -1,34 +1,40 @@
 /**
- * `npm run coverage`: the share of the core's lines that the seeds of a campaign reach, and the files with the most
- * lines that they miss. It runs the compiler's output, because the bundled vigosim has no separate files.
+ * `npm run coverage`: the share of the core's lines that the seeds of a campaign reach, the files with the most lines
+ * that they miss, and the functions of the rooms that run in the fewest seeds. It runs the compiler's output, because the bundled vigosim has no separate files.
  */
 import { availableParallelism } from "node:os";
 import { Command } from "commander";
 import { interval, workers, type Interval } from "../option-values.ts";
 import { inThreads } from "../threads.ts";
-import type { CountedLine } from "./lines.ts";
+import { joined, type CountedLine } from "./lines.ts";
 import type { ThreadCoverage } from "./thread.ts";
 
 const filesNamed = 25;
+const functionsNamed = 40;
+/** A function is rare if it runs in a smaller share of the seeds. */
+const rareShare = 0.02;
 
 const options = new Command("npm run coverage --")
   .description("Count the lines of src/core that random scenarios reach.")
   .option("--seeds <a..b>", "the seeds; topics take turns", interval, [1, 2_000])
   .option("--jobs <n>", "play so many at once", workers, availableParallelism())
   .option("--lines", "print every line that was missed, as compiled", false)
+  .option("--functions", "print the share of the seeds for every function of the rooms", false)
   .parse()
-  .opts<{ seeds: Interval; jobs: number; lines: boolean }>();
+  .opts<{ seeds: Interval; jobs: number; lines: boolean; functions: boolean }>();
 
 const [first, last] = options.seeds;
 const seeds = Array.from({ length: last - first + 1 }, (_, at) => first + at);
 const shares = Array.from({ length: options.jobs }, (_, job) => seeds.filter((seed) => seed % options.jobs === job));
 const files = new Map<string, readonly CountedLine[]>();
+const functions = new Map<string, number>();
 const failedSeeds: number[] = [];
 // All orders are dealt out at once, so each thread gets exactly one.
 const program = new URL("./thread.js", import.meta.url);
 for await (const share of inThreads<number[], ThreadCoverage>(program, null, shares.values(), options.jobs)) {
   failedSeeds.push(...share.failedSeeds);
   for (const [path, lines] of share.files) files.set(path, joined(files.get(path) ?? [], lines));
+  for (const [name, count] of share.functions) functions.set(name, (functions.get(name) ?? 0) + count);
 }
 
 const all = [...files].map(([path, lines]) => ({ path, lines, missed: lines.filter(({ isReached }) => !isReached) }));
@@ -44,14 +50,13 @@ for (const { path, lines, missed } of options.lines ? gaps : gaps.slice(0, files
   print(`${String(missed.length).padStart(5)} of ${String(lines.length).padEnd(4)} ${path.replace(/js$/u, "ts")}`);
   if (options.lines) for (const { number, text } of missed) print(`${String(number).padStart(12)}  ${text}`);
 }
+const byShare = [...functions].sort(([, a], [, b]) => a - b);
+const rare = byShare.filter(([, count]) => count < rareShare * seeds.length);
+print(`\n${rare.length} of ${functions.size} functions of the rooms run in under ${100 * rareShare}% of the seeds:`);
+for (const [name, count] of options.functions ? byShare : rare.slice(0, functionsNamed))
+  print(`${((100 * count) / seeds.length).toFixed(1).padStart(6)}%  ${name}`);
 print(`\n${seeds.length} seeds: ${failedSeeds.length} failed ${failedSeeds.slice(0, 20).join(" ")}`.trimEnd());
 if (failedSeeds.length > 0) process.exitCode = 1;
-
-function joined(before: readonly CountedLine[], lines: readonly CountedLine[]): CountedLine[] {
-  const byNumber = new Map(before.map((line) => [line.number, line]));
-  for (const line of lines) if (byNumber.get(line.number)?.isReached !== true) byNumber.set(line.number, line);
-  return [...byNumber.values()].sort((a, b) => a.number - b.number);
-}
 
 /** A room, or a folder directly below src/core. */
 function folderOf(path: string): string {

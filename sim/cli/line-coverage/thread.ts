@@ -1,12 +1,14 @@
-/** A thread of `npm run coverage`: plays its seeds as a campaign does, and answers with the lines of each core file. */
+/** A thread of `npm run coverage`: plays its seeds as a campaign does, and answers with what they have reached. */
 import { readdirSync, readFileSync } from "node:fs";
 import { Session } from "node:inspector/promises";
 import { serveOrders } from "../threads.ts";
-import { countedLines, type CountedLine } from "./lines.ts";
+import { countedLines, joined, writtenFunctions, type CountedLine } from "./lines.ts";
 
 export interface ThreadCoverage {
   /** By the path below src/core. */
   readonly files: ReadonlyMap<string, readonly CountedLine[]>;
+  /** In how many seeds each method and top-level function of the rooms has run, by its path and name. */
+  readonly functions: ReadonlyMap<string, number>;
   readonly failedSeeds: readonly number[];
 }
 
@@ -24,13 +26,29 @@ serveOrders(async (seeds: readonly number[]): Promise<ThreadCoverage> => {
   const { playOrder } = await import("../play-order.ts");
   const { topicOf } = await import("../../campaign/shard.ts");
   const { topics } = await import("../../fuzz/topics.ts");
-  const failedSeeds = seeds.filter((seed) => {
+  const texts = new Map(paths.map((path) => [path, readFileSync(new URL(path, core), "utf8")]));
+  const files = new Map<string, readonly CountedLine[]>();
+  const functions = new Map<string, number>();
+  /** Adds what has run since the last call. The first sees every method and top-level function, as not run yet. */
+  const take = async (isFirst: boolean): Promise<void> => {
+    for (const script of (await session.post("Profiler.takePreciseCoverage")).result) {
+      const path = script.url.slice(core.href.length);
+      const text = script.url.startsWith(core.href) ? texts.get(path) : undefined;
+      if (text === undefined) continue;
+      files.set(path, joined(files.get(path) ?? [], countedLines(text, script.functions)));
+      const named = writtenFunctions(path.startsWith("rooms/") ? script.functions : []).filter(
+        ({ functionName, ranges }) => functionName !== "" && (isFirst || (ranges[0]?.count ?? 0) > 0),
+      );
+      for (const name of new Set(named.map(({ functionName }) => `${path.replace(/js$/u, "ts")} ${functionName}`)))
+        if (isFirst || functions.has(name)) functions.set(name, (functions.get(name) ?? -1) + 1);
+    }
+  };
+  await take(true);
+  const failedSeeds: number[] = [];
+  for (const seed of seeds) {
     const order = { file: topicOf({ topics }, seed), seed, traceTo: null, timeline: "never" } as const;
-    return !playOrder([], order, { bytes: false, realCrypto: false }).report.ok;
-  });
-  const { result } = await session.post("Profiler.takePreciseCoverage");
-  const functionsByUrl = new Map(result.map(({ url, functions }) => [url, functions]));
-  const linesOf = (url: URL): CountedLine[] =>
-    countedLines(readFileSync(url, "utf8"), functionsByUrl.get(url.href) ?? []);
-  return { files: new Map(paths.map((path) => [path, linesOf(new URL(path, core))])), failedSeeds };
+    if (!playOrder([], order, { bytes: false, realCrypto: false }).report.ok) failedSeeds.push(seed);
+    await take(false);
+  }
+  return { files, functions, failedSeeds };
 });
