@@ -51,7 +51,7 @@ const beginMs = 60_000;
 export function generateScenario(about: Topic, seed: number): GeneratedScenario {
   if (about === "convergence") return convergenceScenario(seed, beginMs);
   if (about === "days") return ordinaryDay(seed, beginMs);
-  if (about === "cloud") return cloudDay(seed, beginMs);
+  if (about === "cloud" || about === "scaling") return cloudDay(about, seed, beginMs);
   const random = new ScenarioRandom(seed);
   const { own, others, shape, spares } = drawMix(about, seed, random);
   const { plan: world, shaping, settings, runSettings } = drawWorld(shape, spares, random);

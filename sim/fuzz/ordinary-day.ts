@@ -12,6 +12,7 @@ import { churnOf } from "./themes/ephemeral.ts";
 import { arrivals, noise, rolloutMs } from "./themes/noise.ts";
 import { flapping, sharedFailure, sharedOutage } from "./themes/rollout-noise.ts";
 import type { BoltSettings } from "./world-plan.ts";
+import type { QuietTopic } from "./topics.ts";
 
 export const checkinMs = 10_000;
 
@@ -50,7 +51,7 @@ export function ordinaryDay(seed: number, beginMs: number) {
 
 /** A `GeneratedScenario` of these events and an operator who only reads. The file of that type imports this one. */
 export function quietScenario(
-  about: "days" | "cloud",
+  about: QuietTopic,
   seed: number,
   day: Period,
   settings: BoltSettings,

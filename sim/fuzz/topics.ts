@@ -11,6 +11,7 @@ import { policyTheme } from "./policy-events.ts";
 import { ScenarioRandom } from "./scenario-random.ts";
 import { standbyTheme } from "./standby-events.ts";
 import type { Theme } from "./theme.ts";
+import { failedOverTheme, sickTheme } from "./themes/aftermath.ts";
 import { authorsTheme } from "./themes/authors.ts";
 import { claimsTheme } from "./themes/claims.ts";
 import { cloudTheme } from "./themes/cloud.ts";
@@ -31,6 +32,7 @@ import { releasesTheme } from "./themes/releases.ts";
 import { restTheme } from "./themes/rest.ts";
 import { restoresTheme } from "./themes/restores.ts";
 import { rolloutsTheme } from "./themes/rollouts.ts";
+import { setBackTheme } from "./themes/set-back.ts";
 import { troubleTheme } from "./themes/trouble.ts";
 import { upgradesTheme } from "./themes/upgrades.ts";
 import type { Shape } from "./world-plan.ts";
@@ -70,6 +72,9 @@ const laterWeights: typeof weights = [
   [cloudTheme, 8, 25],
   [regionsTheme, 6, 20],
   [restTheme, 10, 30],
+  [sickTheme, 30, 40],
+  [failedOverTheme, 12, 20],
+  [setBackTheme, 20, 30],
 ];
 
 /** Mixed releases also meet what only the current build can do. */
@@ -102,14 +107,18 @@ const themesByTopic = {
   "pile-ups": [pileUpTheme],
 } as const satisfies Readonly<Record<string, readonly Theme[]>>;
 
+/** These draw no themes, and nobody tends their rollouts, so that the oracles can demand most. */
+const quietTopics = ["days", "cloud", "scaling"] as const;
+export type QuietTopic = (typeof quietTopics)[number];
+
 type ThemedTopic = keyof typeof themesByTopic;
-export type Topic = ThemedTopic | "days" | "cloud" | "convergence" | "basic";
+export type Topic = ThemedTopic | QuietTopic | "convergence" | "basic";
 const themedTopics = Object.keys(themesByTopic) as ThemedTopic[];
-export const allTopics: Topic[] = [...themedTopics, "days", "cloud", "convergence", "basic"];
+export const allTopics: Topic[] = [...themedTopics, ...quietTopics, "convergence", "basic"];
 /** The topics to which a pile-up adds its disasters. */
 const piledTopics = themedTopics.filter((topic) => topic !== "releases" && topic !== "pile-ups");
 /** The topics that take turns unless some are named. They need no git history, and hold one disaster at most. */
-export const topics: Topic[] = [...piledTopics, "days", "cloud"];
+export const topics: Topic[] = [...piledTopics, ...quietTopics];
 
 /** The topic `basic` plays the first topics in turn, with the first themes only. Every release has their features. */
 const basic = { topics: themedTopics.slice(0, 12), weights: weights.slice(0, 11) };

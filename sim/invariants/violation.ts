@@ -1,6 +1,6 @@
 /** A violated oracle or expectation. */
 export interface Violation {
-  /** `I1` to `I24`, `P1` to `P11`, `R1` to `R6`, `O1` to `O4`, `bug`, `expect`, `strict` or `differs`. */
+  /** `I1` to `I24`, `P1` to `P11`, `R1` to `R6`, `O1` to `O10`, `bug`, `expect`, `strict` or `differs`. */
   readonly oracle: string;
   readonly atUs: number;
   /** The event in which it was found; 0 for a periodic check between two events. */
@@ -59,6 +59,12 @@ export const oracleNames: ReadonlyMap<string, string> = new Map(
     O2: "groups-grow",
     O3: "license-holds",
     O4: "witnesses-count",
+    O5: "harm-halts",
+    O6: "new-machines-fall-back",
+    O7: "new-machines-get-a-policy",
+    O8: "served-beside-outages",
+    O9: "served-after-takeover",
+    O10: "served-through-changes",
   }),
 );
 

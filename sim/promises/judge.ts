@@ -1,7 +1,7 @@
 /**
- * A judge holds the product to one or more of the promises P1 to P11, R1 to R6 and O1 to O4 (docs/concepts/promises.md). It is written from the manual,
- * and looks at bolts only as a user can: by answers, status, checks and check-ins. While the scenario runs it only
- * watches, so that it changes no event. It may ask questions of its own in the audit that follows.
+ * A judge holds the product to one or more of the promises P1 to P11, R1 to R6 and O1 to O10 (docs/concepts/promises.md).
+ * It is written from the manual, and looks at bolts only as a user can: by answers, status, checks and check-ins. While the
+ * scenario runs it only watches, so that it changes no event. It may ask questions of its own in the audit that follows.
  */
 import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { AgentReply, AgentRequest } from "../../src/core/fleet-model/agent.ts";
@@ -20,7 +20,7 @@ import type { Struck } from "./struck.ts";
 export type PromiseId =
   | `P${1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11}`
   | `R${1 | 2 | 3 | 4 | 5 | 6}`
-  | `O${1 | 2 | 3 | 4}`;
+  | `O${1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10}`;
 
 /** The name of something that is judged only under a condition. */
 export type Assertion = `${PromiseId | "any:"} ${string}`;

@@ -6,7 +6,7 @@ import type { History } from "../promises/history.ts";
 
 /** The oracles that also assert progress, counts or warnings. Of these, only findings with a concern are about safety. */
 const beyondSafety: ReadonlySet<string> = new Set(
-  "I1 I8 I12 I13 I17 I18 I19 I21 I22 I23 I24 P1 P2 P3 P4 P5 P6 P9 P10 R2 R3 O1 O2".split(" "),
+  "I1 I8 I12 I13 I17 I18 I19 I21 I22 I23 I24 P1 P2 P3 P4 P5 P6 P9 P10 R2 R3 O1 O2 O6 O7 O8 O9 O10".split(" "),
 );
 
 export function isAboutSafety(oracle: string, concern: Concern | undefined): boolean {

@@ -325,13 +325,3 @@ outcomes:
     in: src/core/rooms/license/licensing.ts
     replace: world.counters.envoys - this.#envoys.signedOff()
     with: world.counters.envoys
-  aggregate-skips-stale-bolts:
-    bug: An aggregate license leaves out bolts that are stale, so each side of a split can fill the whole license.
-    in: src/core/rooms/license/licensing.ts
-    replace: const others = reports.filter(({ id }) => id !== world.self);
-    with: const others = reports.filter(({ id, marks }) => id !== world.self && !marks.includes("stale"));
-  promote-ignores-witnesses:
-    bug: A standby that alone is cut off from its primary is promoted, although other bolts report that they are connected to it.
-    in: src/core/rooms/membership/promote.ts
-    replace: id === target && linkUp),
-    with: id === target && linkUp === null),

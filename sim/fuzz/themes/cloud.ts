@@ -3,6 +3,7 @@ import { someBolt } from "../config-events.ts";
 import { at, momentText, type EventGroup, type GeneratorContext } from "../event-group.ts";
 import type { ScenarioRandom } from "../scenario-random.ts";
 import { periodOf, type Period, type Theme } from "../theme.ts";
+import { sickness, usualResources } from "./aftermath.ts";
 import type { HarmInput, Publish } from "./rollout-versions.ts";
 
 interface CloudGroup {
@@ -11,13 +12,23 @@ interface CloudGroup {
   readonly size: number;
   /** The mean lifetime of its machines; Infinity if they never go by themselves. */
   readonly lifetimeS: number;
+  /** Whether it grows by a few machines at a time, all through the period. */
+  readonly grows?: boolean;
+  /** Whether its token has hardly more places than it has living machines, so that dead ones have to give way. */
+  readonly isNearlyFull?: boolean;
 }
 
-/** The group, and up to two changes of its size. A group grows more often, so that rollouts meet first boots. */
-export function tended({ random, bolts, beginMs, endMs }: Period, { role, size, lifetimeS }: CloudGroup): EventGroup[] {
+/**
+ * The group, and changes of its size. A group grows more often, so that rollouts meet first boots. Its first machine may
+ * be sick in one of the `resources`.
+ */
+export function tended(period: Period, group: CloudGroup, resources: readonly string[]): EventGroup[] {
+  const { random, bolts, beginMs, endMs } = period;
+  const { role, size, lifetimeS, grows = false, isNearlyFull = false } = group;
   const hostnames = `${role}-{id}.cloud.${random.pick(bolts)}.example.com`;
+  const uses = isNearlyFull ? size + random.between(1, 4) : 500;
   const launch = [
-    at(12_000, { do: "make-token", on: random.pick(bolts), as: role, hostnames, uses: 500 }),
+    at(12_000, { do: "make-token", on: random.pick(bolts), as: role, hostnames, uses }),
     at(14_000, {
       fault: "cloud-group",
       until: momentText(endMs),
@@ -35,16 +46,22 @@ export function tended({ random, bolts, beginMs, endMs }: Period, { role, size, 
     const until = momentText(Math.min(atMs + overMs, endMs));
     return [at(atMs, { fault: "cloud-resize", enrollment_token: role, size: to, until })];
   };
+  const steps = Array.from({ length: 3 }, (_, step) => {
+    const atMs = beginMs + Math.round(((endMs - beginMs) * (step + 1.5)) / 7) + random.between(0, 15_000);
+    return [at(atMs, { fault: "cloud-resize", enrollment_token: role, size: size + 3 * (step + 1) })];
+  });
+  const growth = random.percent(55) ? [resize(size + random.between(1, 4), random.pick([1_000, 60_000]))] : [];
   return [
     launch,
-    ...(random.percent(55) ? [resize(size + random.between(1, 4), random.pick([1_000, 60_000]))] : []),
+    ...(grows ? steps : growth),
+    ...(random.percent(30) ? [sickness(period, hostnames, resources)] : []),
     ...(random.percent(30) ? [resize(random.between(0, size >> 1), random.pick([1_000, 20_000]))] : []),
   ];
 }
 
 /** Machines are ended before their first report, within their bake, or after it. */
-export function cloudHarm(random: ScenarioRandom, checkinMs: number): HarmInput {
-  if (random.percent(45)) {
+export function cloudHarm(random: ScenarioRandom, checkinMs: number, bootPercent = 45): HarmInput {
+  if (random.percent(bootPercent)) {
     const does = random.percent(80) ? "fails" : random.pick(["cuts-off", "gets-replaced"] as const);
     return { does, first_boot: true, ...(does === "fails" && random.percent(20) && { runs: "50%" }) };
   }
@@ -80,7 +97,12 @@ function published(context: GeneratorContext): EventGroup {
 
 export const cloudTheme: Theme = (context) => {
   const { actors, random } = context;
-  const group = { role: "app", size: random.between(1, 4), lifetimeS: random.pick([Infinity, 120, 400]) };
+  const group = {
+    role: "app",
+    size: random.between(1, 4),
+    lifetimeS: random.pick([Infinity, 120, 400]),
+    isNearlyFull: random.percent(30),
+  };
   const base = at(24_000, { ...version, on: actors.anchor.name, says: "before the cloud" });
-  return { groups: [...tended(periodOf(context), group), [base], published(context)], events: [] };
+  return { groups: [...tended(periodOf(context), group, usualResources), [base], published(context)], events: [] };
 };

@@ -24,10 +24,12 @@ export const ephemeralTheme: Theme = (context) => ({ ...churnOf(periodOf(context
 
 export function churnOf(period: Period): Churn {
   const { random, bolts } = period;
-  const tokens = random.pick([["group"], ["batch"], ["group", "batch"]]);
-  const all = tokens.map((token) => ({ token, owner: random.pick(bolts) }));
+  const tokens = random.pick([["group"], ["batch"], ["group", "batch"], ["group", "batch"]]);
+  // Machines give way only to one another at their bolt, so two groups mostly share it.
+  const shared = random.percent(70) ? random.pick(bolts) : undefined;
+  const all = tokens.map((token) => ({ token, owner: shared ?? random.pick(bolts) }));
   return {
-    bolts: { forget_after: random.pick(["30s", "30s", "1m", "1m", "1h"]) },
+    bolts: { forget_after: random.pick(["30s", "30s", "1m", "1h", "1h"]) },
     groups: [
       ...all.flatMap((group) => (group.token === "batch" ? batch(period, group) : scaled(period, group))),
       ...all.flatMap((group) => renewal(period, group)),

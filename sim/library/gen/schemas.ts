@@ -275,8 +275,14 @@ export type Step = {
       /** How long it lasts. */ readonly ttl?: string;
     }
   | {
+      /** An operator renews a kept token on the same terms, and keeps the new one. */ readonly do: "renew-token";
+      /** The bolt that gets the request. */ readonly on: string;
+      /** The name that make-token or renew-token gave the token. */ readonly enrollment_token: string;
+      /** The name of the new token. */ readonly as: string;
+    }
+  | {
       /** New agents start and enroll with a kept token. */ readonly do: "enroll-with";
-      /** The name that make-token gave the token. */ readonly enrollment_token: string;
+      /** The name that make-token or renew-token gave the token. */ readonly enrollment_token: string;
       /** How many agents start. */ readonly envoys?: number;
       /** The hostname of each; {n} counts from 1. Write {id} where the token gives it. */ readonly hostname: string;
       /** The bolts that the agents ask, in turn; those in the token unless given. */ readonly via?: string | ReadonlyArray<string>;
@@ -287,7 +293,7 @@ export type Step = {
     }
   | {
       /** New agents start and enroll with a kept token. */ readonly do: "enrol-with";
-      /** The name that make-token gave the token. */ readonly enrollment_token: string;
+      /** The name that make-token or renew-token gave the token. */ readonly enrollment_token: string;
       /** How many agents start. */ readonly envoys?: number;
       /** The hostname of each; {n} counts from 1. Write {id} where the token gives it. */ readonly hostname: string;
       /** The bolts that the agents ask, in turn; those in the token unless given. */ readonly via?: string | ReadonlyArray<string>;
@@ -298,26 +304,26 @@ export type Step = {
     }
   | {
       /** Agents are stopped, enroll with the keys that they have as `vigo enroll --again` does, and are started. */ readonly do: "enroll-again";
-      /** The name that make-token gave the token. */ readonly enrollment_token: string;
+      /** The name that make-token or renew-token gave the token. */ readonly enrollment_token: string;
       /** Hostnames of agents, as a pattern. */ readonly envoys: string;
       /** The bolts that the agents ask, in turn; those in the token unless given. */ readonly via?: string | ReadonlyArray<string>;
     }
   | {
       /** Agents are stopped, enroll with the keys that they have as `vigo enroll --again` does, and are started. */ readonly do: "enrol-again";
-      /** The name that make-token gave the token. */ readonly enrollment_token: string;
+      /** The name that make-token or renew-token gave the token. */ readonly enrollment_token: string;
       /** Hostnames of agents, as a pattern. */ readonly envoys: string;
       /** The bolts that the agents ask, in turn; those in the token unless given. */ readonly via?: string | ReadonlyArray<string>;
     }
   | {
       /** As rename, with a kept token. */ readonly do: "rename-with";
-      /** The name that make-token gave the token. */ readonly enrollment_token: string;
+      /** The name that make-token or renew-token gave the token. */ readonly enrollment_token: string;
       /** Hostnames of agents, as a pattern. */ readonly envoys: string;
       /** The new hostname of each; {n} counts from 1. */ readonly hostname: string;
     }
   | {
       /** An operator revokes an enrollment token. */ readonly do: "revoke-token";
       /** The bolt that gets the request. */ readonly on: string;
-      /** The name that make-token gave the token. */ readonly enrollment_token: string;
+      /** The name that make-token or renew-token gave the token. */ readonly enrollment_token: string;
       /** Gives the token's text, which works without its maker. */ readonly by_text?: boolean;
       /** Also bans all machines of a token with {id}. */ readonly machines?: boolean;
       /** How much of its id is given, without the text. */ readonly digits?: number;
@@ -325,7 +331,7 @@ export type Step = {
   | {
       /** An operator asks which envoys have enrolled with a token. */ readonly do: "token-uses";
       /** The bolt that gets the request. */ readonly on: string;
-      /** The name that make-token gave the token. */ readonly enrollment_token: string;
+      /** The name that make-token or renew-token gave the token. */ readonly enrollment_token: string;
     }
   | {
       /** An operator lists the enrollment tokens. */ readonly do: "list-tokens";
@@ -1654,7 +1660,7 @@ export type State = (
 );
 
 /** What happens in random scenarios. */
-export type Topic = "membership" | "fleet" | "policy" | "invites" | "all" | "authors" | "enrollment" | "claims" | "reads" | "upgrades" | "standby" | "trouble" | "rollouts" | "guard" | "harm" | "load" | "releases" | "damage" | "freezes" | "conditions" | "expansion" | "regions" | "pile-ups" | "days" | "cloud" | "convergence" | "basic";
+export type Topic = "membership" | "fleet" | "policy" | "invites" | "all" | "authors" | "enrollment" | "claims" | "reads" | "upgrades" | "standby" | "trouble" | "rollouts" | "guard" | "harm" | "load" | "releases" | "damage" | "freezes" | "conditions" | "expansion" | "regions" | "pile-ups" | "days" | "cloud" | "scaling" | "convergence" | "basic";
 
 /** What `vigocli spanner status -o json` prints. */
 export type Status = {

@@ -119,7 +119,10 @@ export class TokenAnswers {
         fail("nothing of a token whose maker is gone or has forgotten it");
     }
     const unanswered = scene.history.requests.filter(
-      (sent) => scene.history.tokenTermsOf(sent.request) !== undefined && !isDryRun(sent.request) && outcomeOf(sent) === "uncertain",
+      (sent) =>
+        scene.history.tokenTermsOf(sent.request) !== undefined &&
+        !isDryRun(sent.request) &&
+        outcomeOf(sent) === "uncertain",
     );
     if (shown.size > unanswered.length) fail("a token that nobody has made");
   }

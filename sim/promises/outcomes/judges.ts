@@ -1,14 +1,17 @@
 /**
- * The judges of the outcomes O1 to O4 (docs/concepts/promises.md). Each holds the fleet to one sentence that an operator
+ * The judges of the outcomes O1 to O10 (docs/concepts/promises.md). Each holds the fleet to one sentence that an operator
  * would say. It goes by what has happened in the simulated world, and knows nothing of how a bolt decides. So it also
  * objects where a rule is wrong, and the judge of that rule agrees with the product.
  */
 import type { Judge, Scene } from "../judge.ts";
+import { badVersions } from "./bad-versions.ts";
 import { groupsGrow } from "./groups-grow.ts";
-import { harmIsTold } from "./harm-is-told.ts";
 import { licenseHolds } from "./license-holds.ts";
+import { machinesAreServed } from "./machines-are-served.ts";
+import { newcomersGetAPolicy } from "./newcomers-get-a-policy.ts";
 import { witnessesCount } from "./witnesses-count.ts";
 
 export function outcomeJudges(scene: Scene): Judge[] {
-  return [harmIsTold, groupsGrow, licenseHolds, witnessesCount].map((judgeOf) => judgeOf(scene));
+  const all = [badVersions, groupsGrow, licenseHolds, witnessesCount, newcomersGetAPolicy, machinesAreServed];
+  return all.map((judgeOf) => judgeOf(scene));
 }

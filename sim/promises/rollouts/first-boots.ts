@@ -37,6 +37,8 @@ export class FirstBoots implements RolloutJudge {
   readonly #sources: Sources;
   /** Those that their bolt has been able to follow without a break. */
   #open: Boot[] = [];
+  /** The new machines that have got the base, although a first boot was due. */
+  #passedBy: Boot[] = [];
   /** When each rollout was last seen halted or paused. */
   readonly #stoodUs = new Map<Rollout, number>();
 
@@ -70,6 +72,7 @@ export class FirstBoots implements RolloutJudge {
   onSight(sight: Sight): void {
     const { server, rollout, brief } = sight;
     if (brief?.state === "halted" || brief?.pause !== undefined) this.#stoodUs.set(rollout, this.#nowUs);
+    this.#passedBy = this.#passedBy.filter((boot) => !this.#judgePassedBy(boot));
     if (this.#open.length === 0) return;
     this.#open = this.#open.filter(
       (boot) => boot.server !== server || (boot.rollout === rollout && this.#follow(boot, sight)),
@@ -144,7 +147,25 @@ export class FirstBoots implements RolloutJudge {
     const sight = isOrdinaryDay(this.#scene.scenario) ? rollouts.look(server) : undefined;
     if (sight === undefined || !this.#scene.judges("R1 a first boot is tried", this.#isDue(sight, course))) return;
     if (!course.givings.has(sight.rollout.fingerprintFor(course) ?? ""))
-      this.#scene.fail("R1", server, `tries no first boot of ${sight.rollout.name} on ${course.hostname}`);
+      this.#passedBy.push({ rollout: sight.rollout, course, server, atUs: this.#nowUs });
+  }
+
+  /** In a scale-out, the others are answered while the first boot waits for the disk. Returns whether it is judged. */
+  #judgePassedBy({ rollout, course, server, atUs }: Boot): boolean {
+    if (this.#nowUs < atUs + 1_000_000) return false;
+    if (
+      !this.#isTried(rollout, course) &&
+      this.#scene.world.calm.isClear({ fromUs: atUs, toUs: this.#nowUs }, "servers")
+    )
+      this.#scene.fail("R1", server, `tries no first boot of ${rollout.name} on ${course.hostname}`);
+    return true;
+  }
+
+  /** Whether another machine of the role has started on the version. */
+  #isTried(rollout: Rollout, course: Course): boolean {
+    return this.#sources.courses
+      .all()
+      .some((one) => one !== course && one.role === course.role && rollout.isFirstBoot(one));
   }
 
   #isDue({ server, rollout, brief }: Sight, course: Course): boolean {
@@ -162,10 +183,7 @@ export class FirstBoots implements RolloutJudge {
       brief.wave < rollout.lastWave ||
       own.some(({ course: one }) => !rollout.mayBeNewcomer(one) && !rollout.mayHaveBaked(one, this.#nowUs));
     const isMoving = this.#nowUs - (this.#stoodUs.get(rollout) ?? 0) > checkin && brief.base !== null;
-    const isFirst = !courses
-      .all()
-      .some((one) => one !== course && one.role === course.role && rollout.isFirstBoot(one));
     const isCalm = !rollout.mayBeLeftOut(server) && this.#scene.world.calm.clearForUs("servers") > 3 * checkin;
-    return hasBaked && isOpen && isMoving && isFirst && isCalm;
+    return hasBaked && isOpen && isMoving && !this.#isTried(rollout, course) && isCalm;
   }
 }

@@ -1,0 +1,41 @@
+/** O7: a new machine of a group gets a policy within three check-ins, also while a rollout runs, pauses or is halted. */
+import type { SimEnvoy } from "../../world/envoy.ts";
+import type { SimProcess } from "../../world/process.ts";
+import type { Judge, Scene } from "../judge.ts";
+
+export function newcomersGetAPolicy(scene: Scene): Judge {
+  const { world, history } = scene;
+  /** Since when each new machine has been served without a policy. */
+  const emptySinceUs = new Map<SimEnvoy, number>();
+
+  /** Whether an older machine of the group shows that there is a policy for it, and that this is no unfinished one. */
+  const hasExample = (envoy: SimEnvoy, by: SimProcess, sinceUs: number): boolean => {
+    const { rollout } = by.status() ?? {};
+    const settled = rollout === undefined ? Infinity : rollout.lacksBase === true ? 0 : (rollout.base ?? 0);
+    return world.envoys.some(({ enrollment, work, servedBy, servedMs, authors }) => {
+      const isAlike = enrollment.token === envoy.enrollment.token && authors === null;
+      const isCurrent = servedBy === by.bolt() && 1_000 * (servedMs ?? 0) > sinceUs + by.config.checkinUs;
+      return isAlike && isCurrent && work?.policy?.catalog != null && work.policy.version <= settled;
+    });
+  };
+
+  return {
+    onBoltReply: (envoy, by, request, reply) => {
+      if (!envoy.isEphemeral || request.type !== "check-in" || (reply.type !== "same" && reply.type !== "policy"))
+        return;
+      if (request.fingerprint !== "" || (reply.type === "policy" && reply.catalog !== null))
+        return void emptySinceUs.delete(envoy);
+      const { nowUs } = world.loop;
+      const sinceUs = emptySinceUs.get(envoy) ?? nowUs;
+      emptySinceUs.set(envoy, sinceUs);
+      const span = { fromUs: nowUs - 3 * by.config.checkinUs, toUs: nowUs };
+      if (sinceUs > span.fromUs || !hasExample(envoy, by, span.fromUs)) return;
+      const isOrdered = history.requests.some(
+        ({ request: { type }, sentUs }) => sentUs >= span.fromUs - by.config.checkinUs && type.startsWith("config-"),
+      );
+      const isFree = !isOrdered && !envoy.wasPausedLately() && history.rewinds.length === 0;
+      if (scene.judges("O7 a new machine lacks a policy", isFree && world.calm.isClear(span, "servers")))
+        scene.fail("O7", by, `gives a new machine no policy, although its group has one; ${envoy.hostname}`);
+    },
+  };
+}
