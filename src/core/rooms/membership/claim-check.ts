@@ -75,9 +75,7 @@ function knownKeyVerdict(claim: JoinClaim, view: RosterView, invite: Invite | un
   if (removal !== undefined) return rejected(refusals.removedKey(claim.key), removal);
   const member = view.byId.get(claim.key);
   if (member === undefined) return null;
-  if (member.standing.status === "left") {
-    return rejected(refusals.alreadyMember("This key was a member and left for good.", refusals.newKey));
-  }
+  if (member.standing.status === "left") return rejected(refusals.leftForGood);
   // The joiner repeats a request that has succeeded, as when the answer was lost. It gets the same ADMIT again.
   const own = invite?.admits.find((admit) => admit.key === claim.key && admit.counts);
   if (own !== undefined) return { type: "admitted", row: own.row };

@@ -102,6 +102,10 @@ function joinRefusal(bundle: Bundle, from: readonly string[], room: MembershipRo
     );
   }
   const { genesis } = world.roster.view();
+  // A cut may have undone its admission, and its LEAVE with that. A new admission would make the LEAVE count again.
+  const hasLeft =
+    world.self !== null && world.roster.ofAuthor(world.self).some(({ message }) => message.body.kind === "leave");
+  if (hasLeft && genesis === bundle.genesis) return refusals.leftForGood;
   if (genesis !== null && genesis !== bundle.genesis && !maySwitchSpanner(bundle, room, world)) {
     return refusals.wrongSpanner("The invite is for a different spanner that has the same name.", bundle.genesis);
   }

@@ -69,6 +69,8 @@ export const successorOutOfReach: Refusal = {
 /** The next step after a removal. A removed key never returns, but its server may join with a new key. */
 export const newKey: string = errorOf("REMOVED").next;
 
+export const leftForGood: Refusal = alreadyMember("This key was a member and left for good.", newKey);
+
 export function removedKey(key: BoltId): Refusal {
   return {
     code: "REMOVED",
