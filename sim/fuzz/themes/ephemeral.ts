@@ -83,9 +83,9 @@ function batch(period: Period, group: Group): EventGroup[] {
 /** Some tokens are revoked late, and some groups get another one at any bolt, which may itself end soon or expire. */
 function renewal({ random, bolts, beginMs, endMs }: Period, group: Group): EventGroup[] {
   const { token } = group;
-  const ttl = random.pick(["1m", "1h", "30d", null]);
+  const ttl = random.pick(["1m", "1h", "30d", "as before"]);
   const order =
-    ttl === null
+    ttl === "as before"
       ? ({ do: "renew-token", enrollment_token: token } as const)
       : ({ do: "make-token", hostnames: hostnamesOf(group), uses: 100, ttl } as const);
   const events = [
