@@ -10,12 +10,9 @@ export function sickness({ random, endMs }: Period, envoys: string, resources: r
   return [at(36_000, { fault: "resource-fails", envoys, resource: random.pick(resources), until: momentText(endMs) })];
 }
 
-/** The resources that the versions of most themes change, and make harmful. */
-export const usualResources = ["file /etc/scenario", "file /etc/site.conf", "package nginx"];
-
 export const sickTheme: Theme = (context) => {
   const machine = context.random.pick([...context.actors.envoys.keys()]);
-  return { groups: [sickness(periodOf(context), machine, usualResources)], events: [] };
+  return { groups: [sickness(periodOf(context), machine, ["file /etc/scenario"])], events: [] };
 };
 
 /**

@@ -3,7 +3,7 @@ import { someBolt } from "../config-events.ts";
 import { at, momentText, type EventGroup, type GeneratorContext } from "../event-group.ts";
 import type { ScenarioRandom } from "../scenario-random.ts";
 import { periodOf, type Period, type Theme } from "../theme.ts";
-import { sickness, usualResources } from "./aftermath.ts";
+import { sickness } from "./aftermath.ts";
 import type { HarmInput, Publish } from "./rollout-versions.ts";
 
 interface CloudGroup {
@@ -104,5 +104,8 @@ export const cloudTheme: Theme = (context) => {
     isNearlyFull: random.percent(30),
   };
   const base = at(24_000, { ...version, on: actors.anchor.name, says: "before the cloud" });
-  return { groups: [...tended(periodOf(context), group, usualResources), [base], published(context)], events: [] };
+  return {
+    groups: [...tended(periodOf(context), group, ["file /etc/site.conf", "package nginx"]), [base], published(context)],
+    events: [],
+  };
 };
