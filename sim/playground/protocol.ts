@@ -13,7 +13,7 @@ export interface Exhibit {
 }
 
 /** The faults that the user has left standing, if anything has come of them, and what. Both are in words. */
-export interface Standing {
+export interface LastingFaults {
   readonly faults: readonly string[];
   readonly effects: readonly string[];
 }
@@ -25,7 +25,7 @@ export interface Played {
   readonly report: RunReport;
   /** Its violations lack those that `standing` explains. */
   readonly history: History;
-  readonly standing: Standing;
+  readonly standing: LastingFaults;
   readonly warnings: readonly Problem[];
 }
 

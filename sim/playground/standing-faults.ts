@@ -14,7 +14,7 @@ import type { ScenarioRun } from "../play/scenario-run.ts";
 import type { Scenario, ScenarioEvent } from "../scenario/grammar.ts";
 import { namerOf } from "../world/names.ts";
 import type { SimProcess } from "../world/process.ts";
-import type { Standing } from "./protocol.ts";
+import type { LastingFaults } from "./protocol.ts";
 
 /** The faults of links that clicks write. */
 const cuts: readonly string[] = ["partition", "isolate", "one-way"];
@@ -39,7 +39,10 @@ export class StandingFaults {
   }
 
   /** Call it after the run. `replay` is used only if an expectation is unmet. */
-  sorted(replay: (scenario: Scenario) => Verdict): { readonly violations: Violation[]; readonly standing: Standing } {
+  sorted(replay: (scenario: Scenario) => Verdict): {
+    readonly violations: Violation[];
+    readonly standing: LastingFaults;
+  } {
     const { scenario } = this.#run;
     const faults = scenario.steps.filter((step) => isLeftStanding(step, scenario));
     const later = this.#unmet.filter(({ atUs }) => faults.some(({ at }) => at <= atUs));

@@ -3,7 +3,8 @@
  * has no type tag, so its form is recognized by its fields (expectation-forms.ts defines them). The facts come from the
  * status reports of bolts and the answers to steps, in the words of the JSON output, which scenarios use too.
  */
-import { checkName, problemsOf } from "../../src/adapters/status/finding.ts";
+import { checkName } from "../../src/adapters/status/check-names.ts";
+import { problemsOf } from "../../src/adapters/status/finding.ts";
 import type { BoltJson, StatusJson } from "../../src/adapters/status/status-json.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { State, spannerStates } from "./expectation-forms.ts";

@@ -67,7 +67,7 @@ export class SimCertificate {
       leaf === null
         ? ok("certificate", `ends at ${wallText(this.#leaf.endsMs)}`)
         : { check: "certificate", ...leaf, next },
-      ...(ca === null ? [] : [{ check: "CA certificate", ...ca, next }]),
+      ...(ca === null ? [] : [{ check: "CA certificate" as const, ...ca, next }]),
     ];
   }
 }

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { fleetRow, type SourcedRow, type FleetRow } from "../../src/core/fleet-model/fleet-row.ts";
 import { FleetTree } from "../../src/core/fleet-model/fleet-tree.ts";
 import { noHealth } from "../../src/core/fleet-model/run.ts";
-import { Ranking, type Claim } from "../../src/core/rooms/query/machines/ranking.ts";
+import { Ranking, type ReportedFleet } from "../../src/core/rooms/query/machines/ranking.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
 
@@ -27,8 +27,8 @@ const edit = fc.record({
   row,
 });
 
-function winnerOf(envoy: EnvoyId, claims: ReadonlyMap<BoltId, Claim>) {
-  const all = [...claims].flatMap(([bolt, { tree, standing }]) =>
+function winnerOf(envoy: EnvoyId, reports: ReadonlyMap<BoltId, ReportedFleet>) {
+  const all = [...reports].flatMap(([bolt, { tree, standing }]) =>
     [...tree.rows()].flatMap((one) => (one.envoy === envoy ? { bolt, standing, row: one } : [])),
   );
   const isServed = all.some((one) => one.standing === "active" && one.row.placedBy !== "nobody");
@@ -38,10 +38,10 @@ function winnerOf(envoy: EnvoyId, claims: ReadonlyMap<BoltId, Claim>) {
     .sort((a, b) => (rank(a) < rank(b) ? 1 : -1))[0];
 }
 
-function expectRanked(ranking: Ranking, claims: ReadonlyMap<BoltId, Claim>): void {
-  const winners = new Map(envoys.map((envoy) => [envoy, winnerOf(envoy, claims)]));
+function expectRanked(ranking: Ranking, reports: ReadonlyMap<BoltId, ReportedFleet>): void {
+  const winners = new Map(envoys.map((envoy) => [envoy, winnerOf(envoy, reports)]));
   for (const [envoy, winner] of winners) expect(ranking.rowOf(envoy)?.row).toBe(winner?.row);
-  for (const [bolt, { tree }] of claims) {
+  for (const [bolt, { tree }] of reports) {
     const rows = [...tree.rows()];
     const kept = rows.filter((one) => winners.get(one.envoy)?.row === one);
     expect(ranking.fleetOf(bolt).root()).toBe(FleetTree.of(kept).root());
@@ -55,15 +55,15 @@ test("QU-120 each machine is in the one fleet with its highest placement, whatev
   fc.assert(
     fc.property(histories, (history) => {
       const ranking = new Ranking();
-      const claims = new Map<BoltId, Claim>();
+      const reports = new Map<BoltId, ReportedFleet>();
       for (const edits of history) {
         for (const { bolt, standing, does, row: one } of edits) {
           const changes = does === "nothing" ? [] : [{ before: one, after: does === "put" ? one : null }];
-          if (does === "vanish") claims.delete(bolt);
-          else claims.set(bolt, { standing, tree: (claims.get(bolt)?.tree ?? FleetTree.empty).with(changes) });
+          if (does === "vanish") reports.delete(bolt);
+          else reports.set(bolt, { standing, tree: (reports.get(bolt)?.tree ?? FleetTree.empty).with(changes) });
         }
-        ranking.rank(claims);
-        expectRanked(ranking, claims);
+        ranking.rank(reports);
+        expectRanked(ranking, reports);
       }
     }),
   );
@@ -78,10 +78,10 @@ test("a large fleet is ranked as soon as one of its machines has moved", () => {
     placedBy: "route",
   } as FleetRow;
   const rows = Array.from({ length: 20_001 }, (_, n) => ({ ...first, envoy: String(n).padStart(64, "0") as EnvoyId }));
-  const claims = new Map<BoltId, Claim>([[a, { tree: FleetTree.of(rows), standing: "active" }]]);
+  const reports = new Map<BoltId, ReportedFleet>([[a, { tree: FleetTree.of(rows), standing: "active" }]]);
   const ranking = new Ranking();
-  ranking.rank(claims);
+  ranking.rank(reports);
   expect([ranking.fleetOf(a).size, ranking.rowOf(first.envoy)?.bolt]).toEqual([20_001, a]);
-  ranking.rank(new Map(claims).set(b, { tree: FleetTree.of([{ ...first, generation: 2 }]), standing: "active" }));
+  ranking.rank(new Map(reports).set(b, { tree: FleetTree.of([{ ...first, generation: 2 }]), standing: "active" }));
   expect([ranking.fleetOf(a).size, ranking.rowOf(first.envoy)?.bolt]).toEqual([20_000, b]);
 });

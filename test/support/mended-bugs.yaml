@@ -292,7 +292,7 @@ standby:
     bug: The preview of a publish lacks the machines that are on their way to this bolt.
     in: src/core/rooms/query/machines/machines-view.ts
     replace: "bolts.get(bolt)?.tree;"
-    with: "bolts.get(bolt)?.claimed;"
+    with: "bolts.get(bolt)?.reported;"
   dead-machines-are-taken-back:
     bug: A bolt takes dead ephemeral machines back from the copies of its peers.
     in: src/core/rooms/envoys/records/forgotten-fleet.ts

@@ -1,6 +1,6 @@
 /** Signatures whose keys and secrets anyone can compute: for tests of what bolts do, not of signatures. */
 import { keyOfName } from "../../sim/fuzz/convergence/bodies.ts";
-import { boxSecret, openSecret, type SignatureScheme } from "../../src/core/driver/keys.ts";
+import { boxSecret, type SignatureScheme } from "../../src/core/driver/keys.ts";
 import { equalBytes } from "../../src/core/kernel/bytes.ts";
 import { boltIdOf, idBytes, type BoltId, type EnvoyId } from "../../src/core/kernel/id.ts";
 import { hashText } from "../../src/core/kernel/random.ts";
@@ -22,10 +22,6 @@ export function signerOf(id: BoltId): Signer {
 /** A secret whose holder may sign as `id`. */
 export function secretOf(id: BoltId): Secret {
   return boxSecret("toy", idBytes(id));
-}
-
-export function signerOfSecret(secret: Secret): Signer {
-  return signerOf(boltIdOf(openSecret(secret)));
 }
 
 /** Private and public half of a key are one. */

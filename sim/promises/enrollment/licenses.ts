@@ -29,7 +29,7 @@ interface Held {
 }
 
 /** A bolt has acted as if at most so many seats were taken. Whether that was so shows only later. */
-interface Claim {
+interface SeatBound {
   readonly server: SimProcess;
   readonly sinceUs: number;
   readonly atUs: number;
@@ -47,7 +47,7 @@ export function hasFewSeats({ bolts, steps }: Scenario): boolean {
 export class Licenses {
   readonly #truth: GroundTruth;
   readonly #held = new Map<SimProcess, Held[]>();
-  readonly #claims: Claim[] = [];
+  readonly #bounds: SeatBound[] = [];
   /** Null unless a license of the scenario has few seats. */
   readonly #seats: Seats | null;
 
@@ -83,7 +83,8 @@ export class Licenses {
       scene.fail("P6", owner, `lets ${assignment.hostname} in although its license has ended`, "authority");
     this.#seats?.onEnrolled(machine, owner, assignment.placement);
     // A reply that comes late may follow those of enrollments that were decided after it.
-    if (!request.again) this.#claim(owner, sinceUs, Math.max(...terms.map(mostSeats)), `let ${assignment.hostname} in`);
+    if (!request.again)
+      this.#noteBound(owner, sinceUs, Math.max(...terms.map(mostSeats)), `let ${assignment.hostname} in`);
   }
 
   /** `isNewcomer` is false for a check-in, a report or a rename. */
@@ -104,7 +105,7 @@ export class Licenses {
   }
 
   audit(audit: Audit): void {
-    for (const claim of this.#claims) this.#judgeClaim(claim);
+    for (const bound of this.#bounds) this.#judgeClaim(bound);
     const { scene, machines } = this.#truth;
     if (this.#seats === null || audit.members.length === 0 || audit.members.length > 20) return;
     const reports = new Map<SimProcess, LicenseReport>();
@@ -144,7 +145,7 @@ export class Licenses {
     const leftMs = (blockedAtMs ?? 0) - nowMs;
     if (stage === "grace" && (leftMs <= 0 || (leftMs > graceMs + dayMs && !this.#mayGraceBeOver())))
       fail("a wrong end of its grace");
-    if (this.#hasOwnKey(server)) this.#claim(server, askedUs, counted + expected, "explained its license");
+    if (this.#hasOwnKey(server)) this.#noteBound(server, askedUs, counted + expected, "explained its license");
   }
 
   /** When all is quiet, a bolt in the mode `aggregate` counts each other one as that one counts itself. */
@@ -166,13 +167,13 @@ export class Licenses {
     }
   }
 
-  #claim(server: SimProcess, sinceUs: number, seats: number, text: string): void {
+  #noteBound(server: SimProcess, sinceUs: number, seats: number, text: string): void {
     if (this.#seats === null) return;
     const heard = server.config.licenseMode === "aggregate" ? this.#heardBy(server, sinceUs) : [];
-    this.#claims.push({ server, sinceUs, atUs: this.#truth.scene.world.loop.nowUs, seats, heard, text });
+    this.#bounds.push({ server, sinceUs, atUs: this.#truth.scene.world.loop.nowUs, seats, heard, text });
   }
 
-  #judgeClaim({ server, sinceUs, atUs, seats, heard, text }: Claim): void {
+  #judgeClaim({ server, sinceUs, atUs, seats, heard, text }: SeatBound): void {
     const { scene } = this.#truth;
     let taken = this.#seats?.count(server, sinceUs, atUs, atUs) ?? 0;
     for (const other of heard) {

@@ -14,7 +14,7 @@ import {
   mayBePromised,
   mayBeRemoved,
   mayLinger,
-  standingOf,
+  whereaboutsOf,
   startUsOf,
   wasTakenOut,
   type Evidence,
@@ -60,7 +60,7 @@ export function standingIn(evidence: Evidence, machine: LoggedMachine, { known, 
   const bolt = machine.stays.findLast(({ fromUs }) => fromUs < toUs)?.server.id;
   const fromUs = bolt === undefined ? undefined : known.get(bolt);
   if (fromUs === undefined || mayBePromised(evidence, machine, { fromUs, toUs })) return null;
-  return standingOf(evidence, machine, { fromUs, toUs });
+  return whereaboutsOf(evidence, machine, { fromUs, toUs });
 }
 
 function factsIn({ policy }: View, standing: Whereabouts): FilterInputs {
@@ -445,7 +445,7 @@ function judgeUnknown(evidence: Evidence, reading: ReadingOf<"envoy-show", "refu
   if (reading.answer.refusal.code !== "ENVOY_UNKNOWN") return;
   const text = reading.request.envoy.toLowerCase();
   for (const machine of evidence.log.machines.values()) {
-    const standing = standingOf(evidence, machine, reading);
+    const standing = whereaboutsOf(evidence, machine, reading);
     if (standing === null || !reading.members.includes(standing.stay.server.id) || isOutranked(standing)) continue;
     if (mayBeRemoved(evidence, machine, reading)) continue;
     if (standing.stay.hostname === text || (text.length >= 10 && machine.agent.id.startsWith(text)))

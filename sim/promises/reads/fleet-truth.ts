@@ -67,7 +67,7 @@ export function startUsOf({ agent }: LoggedMachine, { startedMs }: Pick<Run, "st
 }
 
 /** Null unless the machine was surely at one bolt all through the span. */
-export function standingOf(evidence: Evidence, machine: LoggedMachine, span: Span): Whereabouts | null {
+export function whereaboutsOf(evidence: Evidence, machine: LoggedMachine, span: Span): Whereabouts | null {
   const stay = machine.stays.find((one) => one.fromUs < span.fromUs && span.toUs < endOf(evidence, machine, one));
   if (stay === undefined || machine.isCloned || evidence.scene.world.hasTwin(stay.server.id)) return null;
   const runs = settledRuns(evidence, machine, stay, span);

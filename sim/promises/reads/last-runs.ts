@@ -1,5 +1,5 @@
 /** P4 at rest: bolts have been told of every run that changed something, and of how the last run left its machine. */
-import { standingOf, startUsOf, statusBy, type Evidence } from "./fleet-truth.ts";
+import { whereaboutsOf, startUsOf, statusBy, type Evidence } from "./fleet-truth.ts";
 import { mayHaveStopped, type LoggedMachine, type Stay } from "./machine-log.ts";
 
 /** So many unreported runs wait on an agent's disk. */
@@ -9,7 +9,7 @@ export function judgeLastRuns(evidence: Evidence): void {
   const { log, calm, restUs } = evidence;
   if (restUs === Infinity || !log.hasAllRuns()) return;
   for (const machine of log.machines.values()) {
-    const stay = standingOf(evidence, machine, { fromUs: restUs, toUs: restUs })?.stay;
+    const stay = whereaboutsOf(evidence, machine, { fromUs: restUs, toUs: restUs })?.stay;
     if (stay === undefined) continue;
     // Reports are paced, and a bolt that could not write has had its agents wait.
     const lately = { fromUs: restUs - 3 * stay.intervalUs - 60_000_000, toUs: restUs };

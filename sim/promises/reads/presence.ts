@@ -6,7 +6,7 @@
 import { isSameSoftware, type Software } from "../../../src/core/fleet-model/agent.ts";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { EnvoyReport } from "../../../src/core/protocol/envoys.ts";
-import { standingOf, type Evidence, type Whereabouts } from "./fleet-truth.ts";
+import { whereaboutsOf, type Evidence, type Whereabouts } from "./fleet-truth.ts";
 import type { LoggedMachine } from "./machine-log.ts";
 import type { Sourced } from "./sources.ts";
 import type { Span } from "../../world/calm.ts";
@@ -38,7 +38,7 @@ export function judgePresence(
   // A table follows the rows, at worst from another peer some heartbeats later.
   const span = isLive ? reading : { fromUs: knownUs - 3 * calm.heartbeatUs, toUs: reading.toUs };
   const standing =
-    isLive || (reading.areAllThere && calm.holds(span, "members")) ? standingOf(evidence, machine, span) : null;
+    isLive || (reading.areAllThere && calm.holds(span, "members")) ? whereaboutsOf(evidence, machine, span) : null;
   if (isLive && shown.isRough) fail("has asked the bolt, and knows only roughly when it saw");
   if (standing?.reachability === undefined || standing.stay.server.id !== row.bolt) return;
   if (shown.agent === undefined || shown.seenMs === null) return fail("knows nothing of the agent of");

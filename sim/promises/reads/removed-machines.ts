@@ -5,7 +5,7 @@
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
-import { mayLinger, standingOf, wasTakenOut, type Evidence } from "./fleet-truth.ts";
+import { mayLinger, whereaboutsOf, wasTakenOut, type Evidence } from "./fleet-truth.ts";
 import type { LoggedMachine } from "./machine-log.ts";
 import { judgesInCalm, readingsOf, type Reading } from "./readings.ts";
 import type { Span } from "../../world/calm.ts";
@@ -45,8 +45,8 @@ export function heirAmong(
     (areCopiesTrue && wasTakenOut(evidence, machine, lately.fromUs) && !mayLinger(evidence, machine, reading));
   const [heir, ...others] = holders.filter((machine) => !isGone(machine));
   if (heir === undefined || others.length > 0) return undefined;
-  if (standingOf(evidence, heir, reading)?.stay.server === reading.server) return heir;
-  const bolt = areCopiesTrue ? standingOf(evidence, heir, lately)?.stay.server.id : undefined;
+  if (whereaboutsOf(evidence, heir, reading)?.stay.server === reading.server) return heir;
+  const bolt = areCopiesTrue ? whereaboutsOf(evidence, heir, lately)?.stay.server.id : undefined;
   return bolt !== undefined && reading.members.includes(bolt) ? heir : undefined;
 }
 

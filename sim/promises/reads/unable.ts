@@ -2,7 +2,7 @@
 import { Malformed } from "../../../src/core/kernel/bytes.ts";
 import { decodePolicy } from "../../../src/core/policy/codec.ts";
 import { resourcesFor } from "../policy/catalog-twin.ts";
-import { standingOf, type Evidence } from "./fleet-truth.ts";
+import { whereaboutsOf, type Evidence } from "./fleet-truth.ts";
 import { sureFacts } from "./machine-facts.ts";
 import { earlierReleaseOf } from "../../scenario/releases.ts";
 
@@ -22,7 +22,7 @@ export function judgeUnable(evidence: Evidence): void {
     const policy = decodePolicy(request.policy);
     if (policy instanceof Malformed) continue;
     const failing = [...log.machines.values()].flatMap((machine) => {
-      const stay = standingOf(evidence, machine, span)?.stay;
+      const stay = whereaboutsOf(evidence, machine, span)?.stay;
       if (stay === undefined || stay.server.status()?.genesis !== to.status()?.genesis) return [];
       if (sureFacts(evidence, machine, stay, span)?.family !== "alpine") return [];
       const sure = resourcesFor(policy, stay.hostname)?.filter(({ when }) => when === undefined) ?? [];

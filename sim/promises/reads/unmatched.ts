@@ -5,7 +5,7 @@ import { decodePolicy } from "../../../src/core/policy/codec.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import { resourcesFor } from "../policy/catalog-twin.ts";
-import { standingOf, type Evidence } from "./fleet-truth.ts";
+import { whereaboutsOf, type Evidence } from "./fleet-truth.ts";
 
 export function judgeEnrolled(
   scene: Scene,
@@ -35,7 +35,7 @@ export function judgeUnmatched(evidence: Evidence): void {
       continue;
     const genesis = to.status()?.genesis;
     const unmatched = [...log.machines.values()].flatMap((machine) => {
-      const stay = standingOf(evidence, machine, span)?.stay;
+      const stay = whereaboutsOf(evidence, machine, span)?.stay;
       const isOurs = stay !== undefined && stay.server.status()?.genesis === genesis;
       return isOurs && resourcesFor(policy, stay.hostname) === null ? stay.hostname : [];
     });

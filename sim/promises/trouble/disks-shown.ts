@@ -74,7 +74,7 @@ export class DisksShown {
   /** A linked bolt learns of a disk that hangs or is damaged, and of its recovery. */
   #judgePeer(look: Look, world: SimWorld, { id, name, linkUp }: BoltReport): void {
     const { server, around } = look;
-    const check = `disk of ${name}`;
+    const check = `disk of ${name}` as const;
     const isDamaged = around.struck.excuses("damage", [{ id }]);
     const hasCause = isDamaged || around.wasHeldUp(id);
     if (linkUp !== true || !hasCause) return expectNoCheck(look, check);

@@ -1,4 +1,5 @@
 /** One look at a running server, as by `spanner status` and `doctor`, with what the judges of P10 compare it to. */
+import type { CheckName } from "../../../src/adapters/status/check-names.ts";
 import type { Finding } from "../../../src/adapters/status/finding.ts";
 import type { StatusReport } from "../../../src/core/protocol/status.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -17,13 +18,13 @@ export interface Look {
 }
 
 /** `why` is the trouble that the check has to show. */
-export function expectCheck(look: Look, check: string, why: string, result?: Finding["result"]): void {
+export function expectCheck(look: Look, check: CheckName, why: string, result?: Finding["result"]): void {
   const found = look.problems.get(check);
   const isShown = found !== undefined && found.result === (result ?? found.result);
   look.expect(isShown, () => `${why}, and the check ${check} is ${found?.result ?? "ok"}`);
 }
 
-export function expectNoCheck(look: Look, check: string): void {
+export function expectNoCheck(look: Look, check: CheckName): void {
   const found = look.problems.get(check);
   look.expect(found === undefined, () => `nothing is wrong, and the check ${check} says: ${found?.says ?? ""}`);
 }

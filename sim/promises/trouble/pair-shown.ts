@@ -60,7 +60,7 @@ function judgePair(look: Look, world: SimWorld): void {
     ...(standby ? [["standby", standby] as const] : []),
   ];
   for (const [role, { name, bolt, state }] of partners) {
-    const check = `${role} ${name}`;
+    const check = `${role} ${name}` as const;
     const isLinked = status.bolts.some(({ id, linkUp }) => id === bolt && linkUp === true);
     if (!isLinked && (bolt === null || !around.isNewTo(server, bolt)))
       expectCheck(look, check, `${name} cannot be reached`);

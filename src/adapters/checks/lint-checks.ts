@@ -5,6 +5,7 @@
 import { lintRange } from "../../core/pattern/number-range.ts";
 import type { Finding } from "../status/finding.ts";
 import type { StatusJson } from "../status/status-json.ts";
+import type { CheckName } from "../status/check-names.ts";
 
 type Lines = readonly { readonly match: string }[];
 
@@ -78,7 +79,7 @@ function rangesIn(patterns: readonly string[]): string[] {
   return patterns.filter((pattern) => lintRange(pattern) !== undefined);
 }
 
-function rangeFindings(check: string, ranges: readonly string[], next: string): Finding[] {
+function rangeFindings(check: CheckName, ranges: readonly string[], next: string): Finding[] {
   const [first] = ranges;
   if (first === undefined) return [];
   const says = `${first}${ranges.length > 1 ? ` and ${ranges.length - 1} more` : ""}: ${lintRange(first) ?? ""}`;

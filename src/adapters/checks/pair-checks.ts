@@ -12,6 +12,7 @@ import type { SpannerInputs } from "./spanner-checks.ts";
 import type { StatusJson } from "../status/status-json.ts";
 import type { DatabaseInputs } from "./database-checks.ts";
 import { copyFault, type CopyState } from "./disk-readings.ts";
+import type { CheckName } from "../status/check-names.ts";
 
 export interface PairInputs extends SpannerInputs {
   /** Whether a copy is still being read from disk, so that the status may show none although there is one. */
@@ -46,7 +47,7 @@ function about(bolt: string | null, findings: readonly Finding[]): Finding[] {
   return findings.map((one) => (bolt === null || one.result === "ok" ? one : { ...one, bolt }));
 }
 
-function warning(check: string, title: string, says: string, next: string): Finding {
+function warning(check: CheckName, title: string, says: string, next: string): Finding {
   return { check, result: "warning", title, says, next };
 }
 
@@ -60,7 +61,7 @@ function linkFinding(
   inputs: PairInputs,
 ): Finding {
   const { name, bolt, state } = other;
-  const check = `${role} ${name}`;
+  const check = `${role} ${name}` as const;
   const seen = boltIn(status, bolt);
   const isLinked = seen?.linkUp === true;
   const isAwaited = inputs.awaited?.has(bolt ?? "") === true && inputs.troubles?.has(bolt ?? "") !== true;
@@ -167,7 +168,7 @@ function primaryFindings(primary: PrimaryJson, status: StatusJson, { disk }: Dat
 
 /** On a standby: whether it holds a whole copy of this primary's database. Without a link the primary may write on. */
 function keptFinding(primary: PrimaryJson, onDisk: CopyState | undefined, isLinked: boolean): Finding {
-  const check = `copy of ${primary.name}`;
+  const check = `copy of ${primary.name}` as const;
   const { problem = null, whole = null } = primary.copy ?? {};
   if (problem !== null) return failedBy(check, problem, `The ${check} has stopped`);
   const fault = onDisk === undefined ? null : copyFault(onDisk);

@@ -170,7 +170,7 @@ export function clockFindings(peers: readonly BoltJson[]): Finding[] {
 }
 
 function peerFindings({ id, name, marks }: BoltJson, { troubles, awaited }: SpannerInputs): Finding[] {
-  const about = { check: `peer ${name}`, bolt: id };
+  const about = { check: `peer ${name}`, bolt: id } as const;
   if (marks.includes("disk failed")) {
     const says = "its disk takes no writes, so its envoys get no new policy";
     const next = `run vigocli doctor on ${name}`;

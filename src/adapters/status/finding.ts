@@ -1,5 +1,6 @@
 /** The result of one check, as `doctor`, `status`, log, metrics and the pages show it. */
 import type { Refusal } from "../../core/kernel/refusal.ts";
+import type { CheckName } from "./check-names.ts";
 import type { Json } from "./json.ts";
 import type { findingSchema } from "./status-json.ts";
 
@@ -11,11 +12,11 @@ export const results: readonly Finding["result"][] = ["ok", "warning", "failed"]
 /** Makes a server read server.yaml, TLS files and licenses again. */
 export const reloadCommand = "systemctl reload vigosrv (without systemd, send vigosrv the signal SIGHUP)";
 
-export function ok(check: string, says: string): Finding {
+export function ok(check: CheckName, says: string): Finding {
   return { check, result: "ok", says, next: "" };
 }
 
-export function failedBy(check: string, { code, message, value, next }: Refusal, title: string = code): Finding {
+export function failedBy(check: CheckName, { code, message, value, next }: Refusal, title: string = code): Finding {
   const about = value === undefined ? "" : ` (${value})`;
   return { check, result: "failed", title, says: `${code}: ${message}${about}`, next: next ?? "" };
 }
@@ -29,9 +30,4 @@ export function problemsOf(findings: readonly Finding[]): Finding[] {
 /** Whether a finding may name crates and paths, which viewers must not see (AC-2). */
 export function quotesPolicy({ check, result }: Pick<Finding, "check" | "result">): boolean {
   return check === "policy" && result === "failed";
-}
-
-/** A check as people read it; JSON and metrics keep the names that were released. */
-export function checkName(check: string): string {
-  return check === "licence" ? "license" : check === "roster" ? "member list" : check;
 }

@@ -35,4 +35,3 @@ export const pausesBriefSchema = z
     holds: z.number(),
   })
   .meta({ id: "Pauses" });
-export type PausesBriefJson = Json<typeof pausesBriefSchema>;

@@ -8,6 +8,7 @@ import { rolloutBriefSchema } from "./rollout-json.ts";
 import { allPhases, beaconSources } from "../../core/protocol/status.ts";
 import { diskStates } from "../../core/protocol/disk.ts";
 import { goneReasons } from "../../core/protocol/unserved.ts";
+import type { CheckName } from "./check-names.ts";
 
 const phase = z.enum(allPhases);
 
@@ -118,7 +119,8 @@ export const policySchema = z
 
 export const findingSchema = z
   .object({
-    check: z.string(),
+    // Another release may send names that this one does not know.
+    check: z.string() as z.ZodType<CheckName>,
     result: z.enum(["ok", "warning", "failed"]),
     // The log has a line whenever the title changes, so it must hold no figure that moves.
     title: z.string().exactOptional().describe("The state in a few words."),

@@ -6,7 +6,7 @@ import { isDue, sooner, type Deadline } from "../kernel/time.ts";
 import type { Random } from "../kernel/random.ts";
 import {
   noAnswerText,
-  type AgentStanding,
+  type Whereabouts,
   type CallId,
   type RoomEvent,
   type CallOutcome,
@@ -20,7 +20,7 @@ import { Membership } from "../rooms/membership/membership.ts";
 import type { MembershipState } from "../rooms/membership/state.ts";
 import { Envoys } from "../rooms/envoys/envoys.ts";
 import { headOf } from "../rooms/envoys/records/own-fleet.ts";
-import { standingOf } from "../rooms/envoys/check-in/standing.ts";
+import { whereaboutsOf } from "../rooms/envoys/check-in/whereabouts.ts";
 import type { EnvoysState } from "../rooms/envoys/state.ts";
 import { Gossip } from "../rooms/gossip/gossip.ts";
 import type { GossipState } from "../rooms/gossip/state.ts";
@@ -59,7 +59,7 @@ import type { GroupReport } from "../protocol/enrollment-tokens.ts";
 import type { EphemeralReport } from "../protocol/ephemeral.ts";
 import { Newcomers, type NewcomersState } from "../rooms/newcomers/newcomers.ts";
 import { initialEnvoys } from "../rooms/envoys/image.ts";
-import type { ClaimedFleetOf } from "../protocol/machines.ts";
+import type { ReportedFleetOf } from "../protocol/machines.ts";
 
 /** The rooms as plain state. */
 export interface RoomStates {
@@ -158,10 +158,10 @@ export class Rooms {
     this.gossip = new Gossip(states.gossip);
     world.shownRemoval = (): ReturnType<Gossip["shownRemoval"]> => this.gossip.shownRemoval();
     this.membership = new Membership(states.membership, this.gossip);
-    const claimedBy: ClaimedFleetOf = (bolt) => this.query.claimedBy(bolt);
-    this.envoys = new Envoys(states.envoys, claimedBy);
+    const reportedBy: ReportedFleetOf = (bolt) => this.query.reportedBy(bolt);
+    this.envoys = new Envoys(states.envoys, reportedBy);
     this.policy = new PolicyPublishing(states.policy);
-    this.rollouts = new Rollouts(states.rollouts, this.envoys.machines, claimedBy, this.policy);
+    this.rollouts = new Rollouts(states.rollouts, this.envoys.machines, reportedBy, this.policy);
     this.upgrades = new Upgrades(states.upgrades);
     const { rows } = this.envoys;
     this.query = new Query(states.query, this.gossip, rows, this.envoys.runs(world), rows.moving(world), () =>
@@ -177,7 +177,7 @@ export class Rooms {
     world.duplicates = (): readonly DuplicateEnvoy[] => this.envoys.duplicates.current(world);
     world.locationsFrom = (by, envoy): readonly EnvoyLocation[] =>
       this.envoys.withRemovals(this.query.lastKnownLocations(by, envoy), world);
-    world.standingOf = (key): AgentStanding => standingOf(this.envoys, key, world);
+    world.whereaboutsOf = (key): Whereabouts => whereaboutsOf(this.envoys, key, world);
     world.oldAgents = (level, from): OldAgentsPage => this.envoys.served.old.page(level, from);
     world.ahead = (): Ahead => this.envoys.ahead(world);
     world.offerFor = (machine, details, isAhead, paused): Offer =>

@@ -96,7 +96,7 @@ export class SharedWorld implements World {
   restore: World["restore"] = notRestored;
   duplicates: () => readonly DuplicateEnvoy[] = () => [];
   locationsFrom: (by: BoltId, envoy: FleetKey | string) => readonly EnvoyLocation[] = () => [];
-  standingOf: World["standingOf"] = () => {
+  whereaboutsOf: World["whereaboutsOf"] = () => {
     throw new Bug("an envoy was looked up before the rooms were there");
   };
   oldAgents: World["oldAgents"] = () => ({ agents: [], more: false });

@@ -41,4 +41,4 @@ export interface MachinesView {
  * What another bolt has last said of its own fleet; null if nothing. It may have machines that have long moved on, so it
  * is evidence about that bolt, and nothing to list or count by.
  */
-export type ClaimedFleetOf = (bolt: BoltId) => FleetTree | null;
+export type ReportedFleetOf = (bolt: BoltId) => FleetTree | null;

@@ -107,7 +107,7 @@ export interface Belonging {
 }
 
 /** Either the envoy is served here (`software` is known once it has checked in), or this is the reply to its agent. */
-export type AgentStanding =
+export type Whereabouts =
   | { readonly type: "here"; readonly hostname: Hostname; readonly software: Software | undefined }
   | Extract<AgentReply, { type: "wait" | "refused" }>;
 
@@ -202,7 +202,7 @@ export interface World {
   readonly machines: MachinesView;
   /** The envoys that match a key, a hostname or the beginning of one, in the copy held here of another bolt's fleet. */
   locationsFrom(by: BoltId, envoy: FleetKey | string): readonly EnvoyLocation[];
-  standingOf(envoy: FleetKey): AgentStanding;
+  whereaboutsOf(envoy: FleetKey): Whereabouts;
   /** One page of this bolt's envoys whose agents may be below this level, skipping the first `from`. */
   oldAgents(level: number, from: number): OldAgentsPage;
   ahead(): Ahead;

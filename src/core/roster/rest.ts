@@ -25,7 +25,7 @@ export interface ClaimedNames {
   readonly takesRest?: boolean | undefined;
 }
 
-export function claimedBy({ patterns, rest }: Member): ClaimedNames & { readonly takesRest: boolean } {
+export function claimOf({ patterns, rest }: Member): ClaimedNames & { readonly takesRest: boolean } {
   return { patterns: patterns.map(({ pattern }) => pattern), takesRest: rest !== null };
 }
 

@@ -4,7 +4,8 @@
  */
 import type { Log } from "../../adapters/os/log.ts";
 import { ageText } from "../../adapters/wording/amount-text.ts";
-import { problemsOf, checkName, quotesPolicy, type Finding } from "../../adapters/status/finding.ts";
+import { checkName } from "../../adapters/status/check-names.ts";
+import { problemsOf, quotesPolicy, type Finding } from "../../adapters/status/finding.ts";
 import type { StatusJson } from "../../adapters/status/status-json.ts";
 import { FleetEvents, fleetChecks } from "./fleet-events.ts";
 import { multicastUnknown } from "../../adapters/checks/spanner-checks.ts";

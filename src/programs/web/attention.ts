@@ -1,5 +1,6 @@
 /** The notices in a status that need a person: the worst first, each with its cause and what to do. */
 import { shapesByUrgency, type Shape } from "../../adapters/status/bolt-state.ts";
+import type { CheckName } from "../../adapters/status/check-names.ts";
 import type { Finding } from "../../adapters/status/finding.ts";
 import type { BoltJson, StatusJson } from "../../adapters/status/status-json.ts";
 
@@ -23,7 +24,7 @@ export function boltPath({ id }: Pick<BoltJson, "id">): string {
 }
 
 /** By the name of a check, the link of its notice. */
-const links: Readonly<Record<string, Notice["link"]>> = {
+const links: Readonly<Partial<Record<CheckName, Notice["link"]>>> = {
   convergence: { to: "/envoys?status=failed,degraded", text: "View envoys" },
   "failed machines": { to: "/runs/failing", text: "View failures" },
   "policy coverage": { to: "/envoys?policyState=no-policy", text: "View envoys" },

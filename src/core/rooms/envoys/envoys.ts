@@ -76,7 +76,7 @@ import { ephemeralReport } from "./ephemeral/vanished.ts";
 import type { EphemeralReport } from "../../protocol/ephemeral.ts";
 import { listOverdue, noteAbsent, startAbsent } from "./records/absent.ts";
 import { imageOf, roomOf } from "./image.ts";
-import type { ClaimedFleetOf } from "../../protocol/machines.ts";
+import type { ReportedFleetOf } from "../../protocol/machines.ts";
 import { takeMovesAsUnconfirmed } from "./moves/known-moves.ts";
 
 /** The status names at most this many of the agents that wait for an operator to admit them. */
@@ -92,8 +92,8 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   readonly #sharedHostnames: SharedHostnames;
   readonly #nextDeadline = new NextDeadline();
 
-  constructor(state: EnvoysState, claimedBy: ClaimedFleetOf) {
-    this.#room = roomOf(state, claimedBy);
+  constructor(state: EnvoysState, reportedBy: ReportedFleetOf) {
+    this.#room = roomOf(state, reportedBy);
     const { ledger } = this.#room;
     this.#rollbackPush = new RollbackPush(state.rollbackPush);
     this.#sharedHostnames = new SharedHostnames(ledger);
@@ -183,8 +183,8 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   get ledger(): Ledger {
     return this.#room.ledger;
   }
-  get claimedBy(): ClaimedFleetOf {
-    return this.#room.claimedBy;
+  get reportedBy(): ReportedFleetOf {
+    return this.#room.reportedBy;
   }
   get served(): ServedEnvoys {
     return this.#room.served;

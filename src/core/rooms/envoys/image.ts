@@ -20,7 +20,7 @@ import { initialRemovals } from "./removals/removals-state.ts";
 import { savedRuns } from "./runs/runs-state.ts";
 import { noEphemerals } from "./ephemeral/ephemeral-state.ts";
 import { countAbsent, savedAbsent } from "./records/absent.ts";
-import type { ClaimedFleetOf } from "../../protocol/machines.ts";
+import type { ReportedFleetOf } from "../../protocol/machines.ts";
 
 /** The state at a start, from what is on disk. */
 export function initialEnvoys(
@@ -63,11 +63,11 @@ export function initialEnvoys(
   };
 }
 
-export function roomOf(state: EnvoysState, claimedBy: ClaimedFleetOf): EnvoysRoom {
+export function roomOf(state: EnvoysState, reportedBy: ReportedFleetOf): EnvoysRoom {
   const ownFleet = new OwnFleet(state.ownFleet);
   const ledger = new Ledger(state.entries, new RemovalLog(state.removalPages));
   const room: EnvoysRoom = {
-    claimedBy,
+    reportedBy,
     ledger,
     writing: new PendingRecords(state.writing, ledger),
     offers: new Map(state.offers),

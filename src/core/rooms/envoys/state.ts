@@ -43,7 +43,7 @@ import type { RemovalPage } from "../../fleet-model/removal-page.ts";
 import type { RemovalContinuations, RemovalsState } from "./removals/removals-state.ts";
 import type { EphemeralState } from "./ephemeral/ephemeral-state.ts";
 import type { AbsentState } from "./records/absent.ts";
-import type { ClaimedFleetOf } from "../../protocol/machines.ts";
+import type { ReportedFleetOf } from "../../protocol/machines.ts";
 
 /** A token that this bolt remembers until it expires: one it made, or revoked in place of its maker. */
 export interface KeptEnrollmentToken extends IssuedEnrollmentToken {
@@ -368,7 +368,7 @@ export interface Backoff {
 
 /** The state that the files of this room share; `EnvoysState` explains most fields. */
 export interface EnvoysRoom {
-  readonly claimedBy: ClaimedFleetOf;
+  readonly reportedBy: ReportedFleetOf;
   readonly ledger: Ledger;
   readonly writing: PendingRecords;
   readonly offers: Map<EnvoyId, BoltId>;

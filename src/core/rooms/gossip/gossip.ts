@@ -32,17 +32,8 @@ import {
   reportDisk,
 } from "./links.ts";
 import { onCheckDue, onQueryReply, beaconInReply, resumeQuery } from "./freshness.ts";
-import {
-  startFarewell,
-  nextPush,
-  onFarewell,
-  onLinkWhileLeaving,
-  onPushesDue,
-  onRowMessage,
-  onRowShown,
-  relayRows,
-  pushOwn,
-} from "./hot-push.ts";
+import { onFarewell, onLinkWhileLeaving, onRowShown, startFarewell } from "./farewell.ts";
+import { nextPush, onPushesDue, onRowMessage, pushOwn, relayRows } from "./hot-push.ts";
 import { onRemovalShown, reviewShownRemoval, savedRemoval } from "./own-removal.ts";
 import type { ShownRemoval } from "../../roster/shown-removal.ts";
 import { onProfileMessage } from "./new-addresses.ts";

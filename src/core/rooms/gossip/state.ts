@@ -256,7 +256,7 @@ export interface GossipState {
   readonly presenters: Map<BoltId, Presenter>;
   /** When the rows of a presenter were last checked against the roster (serving.ts). */
   checkedAt: Micros | null;
-  /** This bolt is out by `farewellRow`, and no peer has that row yet (hot-push.ts). */
+  /** This bolt is out by `farewellRow`, and no peer has that row yet (farewell.ts). */
   isLeavePending: boolean;
   farewellRow: RowId | null;
   /** The first member that has shown this bolt its own LEAVE, and when. */
@@ -276,11 +276,13 @@ export interface GossipContinuations {
   readonly call:
     | { readonly type: "query"; readonly author: BoltId; readonly from: BoltId; readonly round: Micros }
     | { readonly type: "exchange"; readonly peer: BoltId; readonly exchange: number }
-    /** `admission`: the rows left to show, or whether it was shown before the LEAVE was offered. */
     | {
         readonly type: "farewell";
         readonly to: BoltId;
-        readonly admission: "to show" | "shown" | readonly SignedRow[];
+        readonly sent:
+          | { readonly is: "first offer" | "last offer" }
+          /** `left` has the rows that did not fit this page. */
+          | { readonly is: "admission"; readonly left: readonly SignedRow[] };
       };
 }
 export type GossipContinuation = GossipContinuations[keyof GossipContinuations];

@@ -16,7 +16,7 @@ import { parseHostname, type Hostname } from "../../pattern/hostname.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import type { LiveSettings } from "../../protocol/membership.ts";
 import { findBolt, ownName } from "../../roster/names.ts";
-import { claimedBy, claimTexts, restRefusal, restVersion, type ClaimedNames } from "../../roster/rest.ts";
+import { claimOf, claimTexts, restRefusal, restVersion, type ClaimedNames } from "../../roster/rest.ts";
 import { pinLimit, type Claim, type Pin, type Rest, type SignedRow } from "../../roster/row.ts";
 import type { CallId, World } from "../context.ts";
 import { isOldBolt } from "../old-bolts.ts";
@@ -105,9 +105,9 @@ function keepsInherited(settings: LiveSettings, world: World): boolean {
   return isSameClaim(settings, world.config) && hasInheritedPatterns(world);
 }
 
-function ownClaim(world: World): ReturnType<typeof claimedBy> {
+function ownClaim(world: World): ReturnType<typeof claimOf> {
   const self = required(world.self, "a member has no key");
-  return claimedBy(required(world.roster.view().byId.get(self), "a member is missing from its own view"));
+  return claimOf(required(world.roster.view().byId.get(self), "a member is missing from its own view"));
 }
 
 function newClaimRefusal({ patterns, takesRest }: ClaimedNames, room: MembershipRoom, world: World): Refusal | null {

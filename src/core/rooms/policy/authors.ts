@@ -12,10 +12,10 @@ import {
   comesAfter,
   pinned,
   relationOf,
-  standingOf,
-  type AuthorsStanding,
-  type VersionStanding,
-} from "../../authors/standing.ts";
+  positionOf,
+  type SignedPosition,
+  type VersionPosition,
+} from "../../authors/position.ts";
 import { Malformed } from "../../kernel/bytes.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { isFlag, isNumber, isText, listForm, recordForm } from "../../kernel/json-form.ts";
@@ -34,7 +34,7 @@ import { PolicyCache } from "./policy-cache.ts";
 /** The most proposals in a row. A new bolt fetches only the newest versions, and the live one has to be among them. */
 const proposalsMax = { unsigned: 8, signed: 16 } as const;
 
-const standingForm = recordForm<AuthorsStanding>({
+const standingForm = recordForm<SignedPosition>({
   list: isText,
   number: isNumber,
   id: isText,
@@ -63,13 +63,13 @@ export function learnSigning(
   bytes: Uint8Array,
 ): void {
   const signing = signingIn(bytes);
-  const standing = signing === null ? null : standingOf(signing);
-  if (standing === null) return;
+  const position = signing === null ? null : positionOf(signing);
+  if (position === null) return;
   const { held, versions } = room.authors;
-  const isBehind = held !== null && ["same", "older"].includes(relationOf(standing, held));
-  const policy = standing.missing > 0 || isBehind ? null : room.cache.read(tree, bytes);
+  const isBehind = held !== null && ["same", "older"].includes(relationOf(position, held));
+  const policy = position.missing > 0 || isBehind ? null : room.cache.read(tree, bytes);
   if (policy instanceof Malformed) room.unservable.set(tree, policy.message);
-  else versions.set(tree, standing);
+  else versions.set(tree, position);
 }
 
 /**
@@ -99,7 +99,7 @@ export function followAuthors(authors: AuthorsState, stored: readonly PolicyVers
   if (ctx.world.storeFailed === null) ctx.store([standingWrite(authors.held)], [], null);
 }
 
-function standingWrite({ list, number, id, isOn, lists }: AuthorsStanding): Write {
+function standingWrite({ list, number, id, isOn, lists }: SignedPosition): Write {
   return { type: "setting", name: settingNames.authors, value: JSON.stringify({ list, number, id, isOn, lists }) };
 }
 
@@ -153,7 +153,7 @@ export function signatureReport({ held, versions }: AuthorsState, tree: string):
 }
 
 /** A proposal is `waiting` while more signatures could make it live, and `closed` once it cannot follow `held`. */
-function stateOf(one: VersionStanding, held: AuthorsStanding | null): SignatureReport["state"] {
+function stateOf(one: VersionPosition, held: SignedPosition | null): SignatureReport["state"] {
   if (one.missing > 0) return held === null || comesAfter(one, held) ? "waiting" : "closed";
   const relation = held === null ? "same" : relationOf(one, held);
   return relation === "beside" || relation === "foreign" ? relation : "signed";
@@ -172,7 +172,7 @@ export function whyNotSigned(
   if (sent === undefined) return held?.isOn === true ? authorNeeded : null;
   if (held?.isOn !== true && sent !== "first") return authorsOff;
   if (dryRun) return null;
-  const one = signing === undefined ? null : standingOf(signing);
+  const one = signing === undefined ? null : positionOf(signing);
   if (one === null) return authorNeeded;
   if (held?.isOn !== true) {
     if (held?.lists.includes(one.list) === true) return planChanged("authors were turned off since");

@@ -5,7 +5,7 @@
  *   base not in memory --on disk--> loading --> in memory
  *                      --else--> the rollout goes on without it, and takes every machine for changed
  */
-import { relationOf } from "../../authors/standing.ts";
+import { relationOf } from "../../authors/position.ts";
 import type { ServedRollout, Staged } from "../../fleet-model/rollout.ts";
 import { Malformed } from "../../kernel/bytes.ts";
 import { LivePolicy } from "../../policy/live.ts";

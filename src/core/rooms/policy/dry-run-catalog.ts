@@ -29,9 +29,9 @@ export function givePublished(
 ): void {
   const { world } = ctx;
   const refuse = (refusal: Refusal): void => ctx.respond(call, { type: "refused", refusal });
-  const standing = world.standingOf({ envoy, hostname: question.hostname });
-  if (standing.type !== "here") return ctx.respond(call, standing);
-  const { hostname } = standing;
+  const where = world.whereaboutsOf({ envoy, hostname: question.hostname });
+  if (where.type !== "here") return ctx.respond(call, where);
+  const { hostname } = where;
   const due = world.versionFor(hostname);
   if (due.isLoading) return ctx.respond(call, { type: "wait", retryMs: 1_000, refusal: refusals.baseLoading });
   if (question.version === null) return give(call, hostname, due.policy, ctx);

@@ -124,10 +124,10 @@ export function takePage(runs: DryRuns, call: CallId, asker: BoltId, page: DryRu
 function whyNot(asker: BoltId, { envoy, hostname, level, signing }: DryRunPage, world: World): Refusal | null {
   // A dry run executes guards, which are commands. So only a bolt whose policy is accepted here may order one.
   if (acceptedOf(world, [{ author: asker }]).length === 0) return refusals.notAccepted(world.config.name);
-  const standing = world.standingOf({ envoy, hostname });
-  if (standing.type !== "here") return standing.refusal;
-  if (standing.software === undefined) return refusals.agentOff(hostname);
-  const { software } = standing;
+  const where = world.whereaboutsOf({ envoy, hostname });
+  if (where.type !== "here") return where.refusal;
+  if (where.software === undefined) return refusals.agentOff(hostname);
+  const { software } = where;
   const release = servedRelease(world.policy);
   const least = release?.isOn === true ? signedLevel : dryRunLevel;
   if (software.level < Math.max(level, least)) return refusals.agentTooOld(hostname);

@@ -10,7 +10,7 @@ import { tableOf } from "../../policy/line-table.ts";
 import type { Policy } from "../../policy/policy.ts";
 import { policyFault } from "../../policy/validity.ts";
 import { weighInSlices } from "../../policy/weight.ts";
-import { standingOf } from "../../authors/standing.ts";
+import { positionOf } from "../../authors/position.ts";
 import { bodyDigestInSlices, fitsRelease } from "../../authors/release.ts";
 
 export class PolicyCache {
@@ -46,7 +46,7 @@ export function* validInSlices(bytes: Uint8Array): Sliced<Policy | Malformed> {
   // The weights and the digest are kept for the checks below.
   yield* weighInSlices(policy);
   if (policy.signing !== undefined) yield* bodyDigestInSlices(null, policy);
-  const isWhole = policy.signing === undefined || (standingOf(policy.signing) !== null && fitsRelease(policy));
+  const isWhole = policy.signing === undefined || (positionOf(policy.signing) !== null && fitsRelease(policy));
   const fault = isWhole ? policyFault(policy) : "its signatures are not those of this policy";
   return fault === null ? policy : new Malformed(fault);
 }

@@ -33,7 +33,7 @@ import type { AfterHalt, RolloutPreview } from "../../protocol/rollouts.ts";
 import type { ArchiveIndex } from "./archive-index.ts";
 import type { PolicyCache } from "./policy-cache.ts";
 import type { FileSource } from "../../policy/resource.ts";
-import type { AuthorsStanding, VersionStanding } from "../../authors/standing.ts";
+import type { SignedPosition, VersionPosition } from "../../authors/position.ts";
 import type { Signing } from "../../policy/signing.ts";
 import type { DryRunReport } from "../../fleet-model/dry-run.ts";
 import type { CrateAssertions } from "../../fleet-model/failed-assertion.ts";
@@ -380,9 +380,9 @@ export interface DryRuns {
 /** What this bolt knows of signed policies: lists of authors, and the releases that they sign (authors.ts). */
 export interface AuthorsState {
   /** The newest list and release that this bolt has accepted; null before the first. */
-  held: AuthorsStanding | null;
+  held: SignedPosition | null;
   /** The list, release and signatures of each signed policy here, by its digest. */
-  readonly versions: Map<string, VersionStanding>;
+  readonly versions: Map<string, VersionPosition>;
 }
 
 /**
@@ -491,7 +491,7 @@ export interface PolicyContinuations {
     | { readonly type: "fetch"; readonly number: number; readonly at: number; readonly askedMs: number };
   readonly store:
     | { readonly type: "pulled"; readonly call: CallId; readonly base: StacksBase; readonly answer: PolicyAnswer }
-    | { readonly type: "authors-reset"; readonly call: CallId; readonly held: AuthorsStanding }
+    | { readonly type: "authors-reset"; readonly call: CallId; readonly held: SignedPosition }
     | { readonly type: "fetched"; readonly tree: string; readonly length: number }
     | {
         readonly type: "standalone";

@@ -26,7 +26,7 @@ export function fleetsFor(
     const fleet = claimedAt(room, bolt, at, world);
     if (fleet !== null) fleets.set(bolt, fleet);
     // A version that is not held here outranks nothing. Its bolt is asked, and the merge drops the lower rows.
-    if (at !== null) earlier.set(bolt, fleet?.claimed ?? FleetTree.empty);
+    if (at !== null) earlier.set(bolt, fleet?.reported ?? FleetTree.empty);
   }
   // At a vector, the copy of a bolt that can be asked has to give what that bolt itself would (QU-2).
   const isCorrected = (bolt: BoltId): boolean =>
@@ -36,8 +36,8 @@ export function fleetsFor(
   // A peer ranks the answers itself. It may lack the fleet with the higher row, and would then miss the machine.
   const listing = caller.type === "peer" ? null : listingOf(room, world, earlier.size > 0 ? { earlier } : {});
   for (const [bolt, fleet] of corrected) {
-    const { claimed } = fleet;
-    const tree = listing?.bolts.get(bolt)?.tree ?? claimed.with(room.moving.changesOf(bolt, claimed));
+    const { reported } = fleet;
+    const tree = listing?.bolts.get(bolt)?.tree ?? reported.with(room.moving.changesOf(bolt, reported));
     fleets.set(bolt, { ...fleet, tree });
   }
   return fleets;
@@ -49,13 +49,13 @@ function claimedAt(room: QueryRoom, bolt: BoltId, at: FleetVersion | null, world
   const newest = held?.version ?? versionZero;
   const version = at ?? newest;
   const isLast = bolt !== self && compareFleetVersions(version, newest) === 0;
-  const claimed = (isLast ? lastFleetOf(room, bolt)?.tree : held?.treeAt(version)) ?? null;
-  if (claimed === null) return null;
+  const reported = (isLast ? lastFleetOf(room, bolt)?.tree : held?.treeAt(version)) ?? null;
+  if (reported === null) return null;
   const age = rowsAge(room, bolt, world);
   // Without a replica nothing tells how old the inherited rows are, except that they are younger than their bolt.
   const admission = roster.view().byId.get(bolt)?.admittedBy;
   const admittedMs = admission === undefined ? 0 : (roster.get(admission)?.message.wallMs ?? 0);
-  return { version, claimed, tree: claimed, asOf: age === null ? momentOf(admittedMs, world) : micros(now - age) };
+  return { version, reported, tree: reported, asOf: age === null ? momentOf(admittedMs, world) : micros(now - age) };
 }
 
 /** Why a former member is not asked. */
@@ -104,7 +104,7 @@ export function copyOfQueries<From, To>(
 ): Map<number, PendingQuery<To>> {
   const copies = [...queries].map(([number, { fleets, ...rest }]) => {
     const converted = [...fleets].map(([bolt, one]) => {
-      return [bolt, { ...one, claimed: convert(one.claimed), tree: convert(one.tree) }] as const;
+      return [bolt, { ...one, reported: convert(one.reported), tree: convert(one.tree) }] as const;
     });
     return [number, { ...clonePlain(rest), fleets: new Map(converted) }] as const;
   });

@@ -40,7 +40,7 @@ export function scanFailures(
 function adoptedElsewhere(room: QueryRoom, { world }: QueryContext): ReadonlySet<EnvoyId> {
   room.ownFleet.upToDate(world);
   const own = world.self === null ? undefined : listingOf(room, world).bolts.get(world.self);
-  const changes = own?.tree.changesSince(own.claimed) ?? [];
+  const changes = own?.tree.changesSince(own.reported) ?? [];
   return new Set(changes.flatMap(({ before, after }) => (after === null && before !== null ? before.envoy : [])));
 }
 

@@ -160,7 +160,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
 
   /** Where the replica of that bolt's fleet has this envoy, or those with this hostname, key or key prefix. */
   lastKnownLocations(bolt: BoltId, envoy: FleetKey | string): readonly EnvoyLocation[] {
-    const tree = this.claimedBy(bolt) ?? FleetTree.empty;
+    const tree = this.reportedBy(bolt) ?? FleetTree.empty;
     const rows = typeof envoy === "string" ? findRows(tree, envoy.toLowerCase()) : [tree.get(envoy) ?? []].flat();
     return rows.map((row): EnvoyLocation => {
       const { envoy: key, fence, generation, hostname, placedBy } = row;
@@ -183,7 +183,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
   }
 
   /** The replica of another bolt's fleet with the rows that are inherited of it; null without either. */
-  claimedBy(bolt: BoltId): FleetTree | null {
+  reportedBy(bolt: BoltId): FleetTree | null {
     return lastFleetOf(this.#room, bolt)?.tree ?? null;
   }
 

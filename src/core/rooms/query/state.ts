@@ -123,7 +123,7 @@ export interface Part {
 /** A fleet that is held here, as it was when a query began. */
 export interface HeldFleet<Fleet = FleetTree> {
   readonly version: FleetVersion;
-  readonly claimed: Fleet;
+  readonly reported: Fleet;
   /** What a list has of it; see machines/listing.ts. */
   readonly tree: Fleet;
   /** When it was last known to be right. */

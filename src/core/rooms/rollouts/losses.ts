@@ -36,7 +36,7 @@ type Verdict = "lost" | "pending" | "suspect" | "unexcused" | "usual";
 interface Round {
   readonly watches: readonly Watch[];
   /** The counts of the roles, in which pending machines are lost already. */
-  readonly ledger: Roles;
+  readonly totals: Roles;
   /** The roles that were searched for a substitute in vain. A group that is scaled to zero would be searched for each machine. */
   readonly bare: Set<string | null>;
 }
@@ -62,9 +62,9 @@ function judgeGone(scene: Scene, watches: readonly Watch[]): readonly Hostname[]
     world,
   } = scene;
   const pauses = world.pauses();
-  const ledger: Roles = new Map();
-  for (const [role, counts] of state.roles.counts) for (const key of [role, fleet]) addTo(ledger, key, counts);
-  const round: Round = { watches, ledger, bare: new Set() };
+  const totals: Roles = new Map();
+  for (const [role, counts] of state.roles.counts) for (const key of [role, fleet]) addTo(totals, key, counts);
+  const round: Round = { watches, totals, bare: new Set() };
   return watches.flatMap((watch) => {
     const { envoy, hostname, role, phase, past } = watch;
     const isJudged = phase.is !== "lost" && phase.is !== "failed" && !isExempt(watch) && !isExcused(watch, scene);
@@ -74,7 +74,7 @@ function judgeGone(scene: Scene, watches: readonly Watch[]): readonly Hostname[]
     const verdict = isTrialBoot(watch, scene) ? judgeTrialBoot(scene, watch) : verdictOn(scene, watch, round);
     if (verdict === "unexcused") state.roles.unexcused.add(envoy);
     if (verdict !== "lost" && verdict !== "pending") return verdict === "suspect" ? hostname : [];
-    for (const key of [role, fleet]) addTo(ledger, key, { lost: 1, vanished: Number(!past.hasLeftWell) });
+    for (const key of [role, fleet]) addTo(totals, key, { lost: 1, vanished: Number(!past.hasLeftWell) });
     if (verdict === "lost") {
       cover("the loss of an ephemeral machine was excused");
       becomeLost(state, watch);
@@ -92,8 +92,8 @@ function hasJustGone(watch: Watch, scene: Scene): boolean {
 }
 
 /** A run may succeed on a new machine that does not work. The bakes of older machines say nothing about that. */
-function isSecondLostBoot(watch: Watch, watches: readonly Watch[], ledger: Roles): boolean {
-  if (!isTriedBoot(watch) || countsOf(ledger, watch.role).booted > 0) return false;
+function isSecondLostBoot(watch: Watch, watches: readonly Watch[], totals: Roles): boolean {
+  if (!isTriedBoot(watch) || countsOf(totals, watch.role).booted > 0) return false;
   return watches.some((one) => one.role === watch.role && isTriedBoot(one) && one.phase.is === "lost");
 }
 
@@ -106,21 +106,21 @@ function judgeTrialBoot(scene: Scene, watch: Watch): Verdict {
   return "unexcused";
 }
 
-function verdictOn(scene: Scene, watch: Watch, { watches, ledger, bare }: Round): Verdict {
+function verdictOn(scene: Scene, watch: Watch, { watches, totals, bare }: Round): Verdict {
   // A failure is never excused as a loss. Where it is all that a role has shown, no budget takes it either.
   if (!runsWell(watch, scene) || wasHurtEarlier(watch, scene.rollout))
-    return countsOf(ledger, watch.role).baked === 0 ? "unexcused" : "usual";
+    return countsOf(totals, watch.role).baked === 0 ? "unexcused" : "usual";
   if (watch.standsFor !== null && isUnprovedCanary(scene, watch.standsFor)) return "unexcused";
-  if (isSecondLostBoot(watch, watches, ledger)) return "unexcused";
+  if (isSecondLostBoot(watch, watches, totals)) return "unexcused";
   const isRecent = hasJustGone(watch, scene);
-  if (isEarned(watch, ledger, ({ baked }) => baked)) {
+  if (isEarned(watch, totals, ({ baked }) => baked)) {
     if (!bare.has(watch.role) && !lacksSubstitute(scene, watch, watches)) return "lost";
-    if (countsOf(ledger, watch.role).baked === 0) bare.add(watch.role);
+    if (countsOf(totals, watch.role).baked === 0) bare.add(watch.role);
     // Its replacement may be booting. If none comes, nothing says that the version was not the cause.
     return isRecent ? "pending" : "usual";
   }
   // In a large group, several machines go before the first bakes can have ended.
-  if (isEarned(watch, ledger, ({ baked, baking }) => baked + baking)) return "pending";
+  if (isEarned(watch, totals, ({ baked, baking }) => baked + baking)) return "pending";
   const mayBeRebooting = isRecent && !watch.past.hasLeftWell && hasSilenceBudget(watch, scene);
   return mayBeRebooting ? "suspect" : "unexcused";
 }
@@ -129,9 +129,9 @@ function verdictOn(scene: Scene, watch: Watch, { watches, ledger, bare }: Round)
  * Whether so many bakes pay for one more loss. Machines that do not sign off are counted across the roles as well, or a
  * version could power off one machine in each of many small groups.
  */
-function isEarned({ role, past }: Watch, ledger: Roles, bakesOf: (counts: RoleCounts) => number): boolean {
-  const own = countsOf(ledger, role);
+function isEarned({ role, past }: Watch, totals: Roles, bakesOf: (counts: RoleCounts) => number): boolean {
+  const own = countsOf(totals, role);
   const { signedOff, vanished } = budgets.bakesPerLoss;
   if (own.lost * signedOff > bakesOf(own)) return false;
-  return past.hasLeftWell || [own, countsOf(ledger, fleet)].every((one) => one.vanished * vanished <= bakesOf(one));
+  return past.hasLeftWell || [own, countsOf(totals, fleet)].every((one) => one.vanished * vanished <= bakesOf(one));
 }

@@ -22,7 +22,7 @@ interface Named {
  */
 export function lowestMissing(scene: Scene, bolt: BoltId): number {
   const { rollout, orders, world } = scene;
-  const fleet = scene.room.claimedBy(bolt);
+  const fleet = scene.room.reportedBy(bolt);
   if (fleet === null || world.machines.isFetching()) return 0;
   const unserved = world.machines.unservedAt(bolt);
   const pauses = world.pauses();

@@ -7,6 +7,18 @@
  *   a round (round.ts) --> the wave is closed --reports.ts--> all bolts --gate.ts--> the next wave is open
  *                      --> a halt, a lapse or the finish (acts.ts)
  *
+ * Words of this folder, beside those of the glossary:
+ *   watch      what a bolt keeps of a machine that has the candidate (watch-state.ts)
+ *   waiter     a machine that the candidate changes, and that has yet to get it
+ *   scene      the room together with the rollout under way, its orders and the bolt's world (rollout.ts)
+ *   suspect    a machine whose failure or silence may be noise, and counts only against a budget
+ *   trouble    a failure or silence that counts against the tolerance, and beyond that halts the rollout
+ *   hurt       a machine that has halted a candidate, and so gets the next one first (hurt.ts)
+ *   harmed     a machine that a catalog has damaged although no run failed, as when its service keeps dying
+ *   exempt     a machine that was failing before in unknown resources, so that its failures say nothing
+ *   role       the ephemeral machines of one token pattern; a role earns excused losses by its bakes (losses.ts)
+ *   act        a halt, resume, skip or finish, as it is recorded in the roster (acts.ts)
+ *
  * This file routes requests, events and outcomes, and follows the served version from one rollout to the next.
  */
 import type {
@@ -31,7 +43,7 @@ import { keyOf, ordersOf } from "../rollout-acts.ts";
 import type { Handlers, Room } from "../room.ts";
 import { failedWrite } from "../storage.ts";
 import type { Paused } from "../../fleet-model/pauses.ts";
-import type { ListedFleet, ClaimedFleetOf } from "../../protocol/machines.ts";
+import type { ListedFleet, ReportedFleetOf } from "../../protocol/machines.ts";
 import { silencedIn } from "./acts.ts";
 import { onSaved, save, savedState } from "./disk.ts";
 import { isFetching, onDownloading } from "./downloading.ts";
@@ -72,11 +84,11 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
   readonly #room: RolloutsRoom;
   readonly #history: History;
 
-  constructor(state: RolloutsState, machines: OwnMachines, claimedBy: ClaimedFleetOf, history: History) {
+  constructor(state: RolloutsState, machines: OwnMachines, reportedBy: ReportedFleetOf, history: History) {
     this.#room = {
       state: clonePlain(state),
       machines,
-      claimedBy,
+      reportedBy,
       derived: { orders: null, silenced: null, open: null },
     };
     this.#history = history;

@@ -7,7 +7,7 @@ import type { Progress, Report, SignedReport } from "../../protocol/rollout-repo
 import type { MissingMachines, RolloutStatus, WaveCounts } from "../../protocol/rollouts.ts";
 import type { CallId, RoomContext, WaitingCheckIn } from "../context.ts";
 import type { Orders } from "../rollout-acts.ts";
-import type { ClaimedFleetOf } from "../../protocol/machines.ts";
+import type { ReportedFleetOf } from "../../protocol/machines.ts";
 import type { Watch } from "./watch-state.ts";
 import type { RoleCounts, RolesReport, RolesOutcome } from "../../protocol/rollout-roles.ts";
 
@@ -187,7 +187,7 @@ export interface RolloutsRoom {
   readonly state: RolloutsState;
   readonly machines: OwnMachines;
   /** The last report of a gone bolt is matched with its last fleet. */
-  readonly claimedBy: ClaimedFleetOf;
+  readonly reportedBy: ReportedFleetOf;
   readonly derived: Derived;
 }
 

@@ -155,10 +155,10 @@ export class Upgrades implements Room<Continuations, UpgradesState> {
     const { envoy } = order;
     const { softwareVersion } = world.config;
     if (servedRelease(world.policy)?.isOn === true && order.signing === undefined) return unsigned;
-    const standing = world.standingOf(order);
-    if (standing.type !== "here" || standing.hostname !== order.hostname)
+    const where = world.whereaboutsOf(order);
+    if (where.type !== "here" || where.hostname !== order.hostname)
       return { envoy, state: "skipped", why: "this bolt does not serve it, or not under this name" };
-    const { software } = standing;
+    const { software } = where;
     if (software?.version === softwareVersion) return { envoy, state: "upgraded", why: "" };
     const why = software === undefined ? notConnected : whyNotUpgradable(software.version, softwareVersion);
     if (why !== null) return { envoy, state: "skipped", why };
@@ -197,11 +197,11 @@ export class Upgrades implements Room<Continuations, UpgradesState> {
 /** Ends an upgrade that has succeeded or timed out. It runs on each read, so check-ins and timers need no hook. */
 function settle(upgrade: Upgrade, world: World): void {
   if (upgrade.state !== "started") return;
-  const standing = world.standingOf(upgrade);
-  if (standing.type !== "here") {
+  const where = world.whereaboutsOf(upgrade);
+  if (where.type !== "here") {
     cover("a machine left its bolt during its upgrade");
     end(upgrade, "skipped", "it has left this bolt meanwhile");
-  } else if (standing.software?.version === world.config.softwareVersion) end(upgrade, "upgraded", "");
+  } else if (where.software?.version === world.config.softwareVersion) end(upgrade, "upgraded", "");
   else if (world.now > after(upgrade.heardAt, ofMs(upgradeLimits.silenceMs))) {
     cover("an agent fell silent during its upgrade");
     end(upgrade, "failed", "its agent fell silent; see vigo status and the log there");

@@ -5,7 +5,7 @@
 import type { Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { parsePin, pinInvalid, pinText, type Pin } from "../../../core/authors/release.ts";
-import { pinned } from "../../../core/authors/standing.ts";
+import { pinned } from "../../../core/authors/position.ts";
 import {
   asMutation,
   attach,

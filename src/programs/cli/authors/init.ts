@@ -8,7 +8,7 @@ import { readStacksFolder } from "../../../adapters/compiler/folder.ts";
 import { keyFingerprint } from "../../../adapters/os/authorized-key.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { sshFields } from "../../../core/authors/ssh-signature.ts";
-import { relationOf } from "../../../core/authors/standing.ts";
+import { relationOf } from "../../../core/authors/position.ts";
 import { quoted } from "../../../core/kernel/text.ts";
 import { changedTexts } from "../../../core/policy/changed-texts.ts";
 import { encodePolicy } from "../../../core/policy/codec.ts";
@@ -117,13 +117,13 @@ async function startingPoint(session: Session, options: InitOptions): Promise<{ 
  * With --yes nobody reads the policy before it is signed. That is allowed only if it is empty, if the former authors
  * signed it, or if it equals the user's own stacks/ (AU-19).
  */
-function requireKnownPolicy(session: Session, { policy, standing }: Fetched, { stacks }: InitOptions): void {
+function requireKnownPolicy(session: Session, { policy, position }: Fetched, { stacks }: InitOptions): void {
   const known = newestKnown(session);
   const isSigned =
-    standing?.isOn === true &&
-    standing.missing === 0 &&
+    position?.isOn === true &&
+    position.missing === 0 &&
     known?.isOn === true &&
-    ["same", "newer"].includes(relationOf(standing, known));
+    ["same", "newer"].includes(relationOf(position, known));
   if (isSigned || policy.lines.length === 0) return;
   const own = readStacksFolder(ownStacks(session, stacks).folder);
   if (own.ok && bodyDigest(own.policy) === bodyDigest(policy)) return;

@@ -15,7 +15,7 @@ import {
   type AuthorList,
   type ListTerms,
 } from "../../../core/authors/list.ts";
-import { relationOf } from "../../../core/authors/standing.ts";
+import { relationOf } from "../../../core/authors/position.ts";
 import { required } from "../../../core/kernel/assert.ts";
 import { toHex } from "../../../core/kernel/hex.ts";
 import type { Policy } from "../../../core/policy/policy.ts";
@@ -105,13 +105,13 @@ export const add: Change = (session, options, [name = "", file = ""]) => {
 };
 
 export const remove: Change = (session, options, [named = ""]) =>
-  change(session, options, `remove ${named}`, ({ list, standing, version }) => {
+  change(session, options, `remove ${named}`, ({ list, position, version }) => {
     const gone = list.authors.filter(({ name, key }) => name === named || keyFingerprint(key) === named);
     if (gone.length === 0) {
       const message = "No author has this name, and no key this fingerprint.";
       throw new Refused({ code: "AUTHOR_UNKNOWN", message, value: named, next: "vigocli authors" });
     }
-    if (gone.some(({ name }) => standing.signers.includes(name)))
+    if (gone.some(({ name }) => position.signers.includes(name)))
       session.note(
         `${named} signed the live policy, which stays live. After a key theft, review vigocli config diff ${version}.`,
       );
@@ -136,8 +136,8 @@ export const merge: Change = async (session, options) => {
   const theirs = other?.lists.at(-1);
   if (
     theirs === undefined ||
-    other?.standing?.missing !== 0 ||
-    relationOf(other.standing, live.standing) !== "beside"
+    other?.position?.missing !== 0 ||
+    relationOf(other.position, live.position) !== "beside"
   ) {
     const message = "This bolt knows of no conflicting list of authors.";
     throw new Refused({ code: "NOTHING_TO_MERGE", message, next: "once the bolts are connected, run vigocli authors" });

@@ -48,9 +48,9 @@ const columns: readonly Column<AuthorRow>[] = [
 ];
 
 export async function showAuthors(session: Session, { out }: { readonly out?: string }): Promise<void> {
-  const { isOn, signing, standing } = await askAuthors(session);
+  const { isOn, signing, position } = await askAuthors(session);
   const { versions } = await session.ask("config-history", {});
-  const { missing, ...machines } = await countMachines(session, standing);
+  const { missing, ...machines } = await countMachines(session, position);
   const list = parseLists(signing?.lists ?? []).at(-1);
   const rows = (list?.authors ?? []).map(({ name, key }) => {
     const lastSigned = versions.findLast(({ signatures }) => signatures?.by.includes(name) === true)?.version ?? null;
@@ -58,7 +58,7 @@ export async function showAuthors(session: Session, { out }: { readonly out?: st
   });
   const inState = (state: string): number[] =>
     versions.flatMap(({ signatures, version }) => (signatures?.state === state ? version : []));
-  const pin = standing?.isOn === true ? pinText(standing) : null;
+  const pin = position?.isOn === true ? pinText(position) : null;
   const facts = {
     isOn,
     list: list?.number ?? null,

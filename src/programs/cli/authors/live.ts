@@ -12,7 +12,7 @@ import { isUnderWay } from "../../../adapters/status/rollout-text.ts";
 import { problemText, summaryOfProblems, warningText } from "../../../adapters/yaml/problem.ts";
 import { parseLists, type AuthorList } from "../../../core/authors/list.ts";
 import { pinText } from "../../../core/authors/release.ts";
-import { standingOf, type VersionStanding } from "../../../core/authors/standing.ts";
+import { positionOf, type VersionPosition } from "../../../core/authors/position.ts";
 import { Malformed } from "../../../core/kernel/bytes.ts";
 import { decodeSigning } from "../../../core/policy/codec.ts";
 import { policyDigest } from "../../../core/policy/live.ts";
@@ -35,13 +35,13 @@ export interface Fetched {
   /** The number of a newer version that is live but has not reached this bolt. */
   readonly unseen: number | null;
   /** Who signed it, and under which list of authors; null for a policy without signatures. */
-  readonly standing: VersionStanding | null;
+  readonly position: VersionPosition | null;
   readonly lists: readonly AuthorList[];
 }
 
 /** A version that was published while authors are on. */
 export interface SignedVersion extends Fetched {
-  readonly standing: VersionStanding;
+  readonly position: VersionPosition;
   readonly list: AuthorList;
 }
 
@@ -52,13 +52,13 @@ export async function fetchVersion(session: Session, named?: string): Promise<Fe
   const policy: Policy | Malformed = bytes === null ? { lines: [], crates: [], sources: [] } : validPolicy(bytes);
   if (policy instanceof Malformed) throw new Refused(versionUnreadable(version, policy.message));
   const { signing } = policy;
-  const standing = signing === undefined ? null : standingOf(signing);
+  const position = signing === undefined ? null : positionOf(signing);
   return {
     version,
     tree: bytes === null ? "" : policyDigest(bytes),
     policy,
     unseen,
-    standing,
+    position,
     lists: parseLists(signing?.lists ?? []),
   };
 }
@@ -69,38 +69,38 @@ export async function fetchVersion(session: Session, named?: string): Promise<Fe
  */
 export async function fetchLive(session: Session, allowsConflict = false): Promise<Fetched> {
   const live = await fetchVersion(session);
-  requireSignedLive(session, live.standing, live.lists, allowsConflict);
+  requireSignedLive(session, live.position, live.lists, allowsConflict);
   return live;
 }
 
-/** A null `standing` means that the bolt shows no authors. `acceptLive` refuses that if it has shown some before. */
+/** A null `position` means that the bolt shows no authors. `acceptLive` refuses that if it has shown some before. */
 function requireSignedLive(
   session: Session,
-  standing: VersionStanding | null,
+  position: VersionPosition | null,
   lists: Signing["lists"],
   allowsConflict: boolean,
 ): void {
-  if (standing === null || standing.missing === 0) return acceptLive(session, standing, lists, allowsConflict);
+  if (position === null || position.missing === 0) return acceptLive(session, position, lists, allowsConflict);
   const message = "This bolt shows a policy as live that its authors have not signed.";
   throw new Refused({ code: "POLICY_NOT_SIGNED", message, next: "use another bolt; this one may be compromised" });
 }
 
 /** Throws `Refused` when authors are off in this version, or the bolt serves none. */
 export function withAuthors(fetched: Fetched): SignedVersion {
-  const { standing } = fetched;
+  const { position } = fetched;
   const list = fetched.lists.at(-1);
   if (fetched.tree === "") {
     const next = `if it had one, an author can run \`vigocli authors restore\`. Otherwise ${authorsOff.next}`;
     throw new Refused({ ...authorsOff, message: "No signed policy is live on this server.", next });
   }
-  if (standing?.isOn !== true || list === undefined) throw new Refused(authorsOff);
-  return { ...fetched, standing, list };
+  if (position?.isOn !== true || list === undefined) throw new Refused(authorsOff);
+  return { ...fetched, position, list };
 }
 
 export interface LiveAuthors {
   readonly isOn: boolean;
   readonly signing: Signing | null;
-  readonly standing: VersionStanding | null;
+  readonly position: VersionPosition | null;
 }
 
 /** Fetches and checks the live lists and release without the policy itself, which not every role may read. */
@@ -108,9 +108,9 @@ export async function askAuthors(session: Session): Promise<LiveAuthors> {
   const { isOn, signing: hex } = await session.ask("authors", {});
   const read = hex === null ? null : decodeSigning(bytesOfHex(hex));
   const signing = read instanceof Malformed ? null : read;
-  const standing = signing === null ? null : standingOf(signing);
-  requireSignedLive(session, standing, signing?.lists ?? [], true);
-  return { isOn: isOn || standing?.isOn === true, signing, standing };
+  const position = signing === null ? null : positionOf(signing);
+  requireSignedLive(session, position, signing?.lists ?? [], true);
+  return { isOn: isOn || position?.isOn === true, signing, position };
 }
 
 /**
@@ -119,10 +119,10 @@ export async function askAuthors(session: Session): Promise<LiveAuthors> {
  */
 export async function authorsOption(session: Session): Promise<string> {
   const asked = await askAuthors(session).catch(refusalIn);
-  const standing = "standing" in asked ? asked.standing : remembered(session);
-  if (standing?.isOn !== true) return "";
+  const position = "position" in asked ? asked.position : remembered(session);
+  if (position?.isOn !== true) return "";
   await warnOfNewPin(session);
-  return ` --authors ${pinText(standing)}`;
+  return ` --authors ${pinText(position)}`;
 }
 
 /**

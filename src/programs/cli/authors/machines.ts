@@ -1,7 +1,7 @@
 /** Counts the machines of the fleet by whether they check signatures, and by which list of authors they follow. */
 import type { EnvoyJson } from "../../../adapters/status/envoy-json.ts";
 import { parsePin } from "../../../core/authors/release.ts";
-import type { AuthorsStanding } from "../../../core/authors/standing.ts";
+import type { SignedPosition } from "../../../core/authors/position.ts";
 import { signedLevel, signingLimits } from "../../../core/policy/signing.ts";
 import type { Session } from "../session.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
@@ -31,7 +31,7 @@ const namedMax = 5;
 /** `missing` names the bolts that did not answer. Their machines are counted only as far as a copy has them. */
 export async function countMachines(
   session: Session,
-  live: AuthorsStanding | null,
+  live: SignedPosition | null,
 ): Promise<MachineCounts & { readonly missing: readonly string[] }> {
   const { envoys, missing } = await askAllEnvoys(session, { source: "fanout" });
   const kindOf = ({ agent }: EnvoyJson): keyof MachineCounts | "off" => {

@@ -2,7 +2,7 @@
  * Remembers the newest list of authors and release that vigocli has seen at each server. With that, a stolen bolt
  * cannot pass off an older policy, or one of other authors, as the live one (AU-19).
  *
- * ~/.config/vigo/authors has a .json file for each server with its `AuthorsStanding`: which list and release are live.
+ * ~/.config/vigo/authors has a .json file for each server with its `SignedPosition`: which list and release are live.
  * Beside them, a .lists file for each list of authors keeps its signed text, for `authors restore`.
  */
 import { existsSync, readdirSync } from "node:fs";
@@ -18,7 +18,7 @@ import {
 } from "../../../adapters/os/files.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { pinText, type Pin } from "../../../core/authors/release.ts";
-import { relationOf, pinned, type AuthorsStanding } from "../../../core/authors/standing.ts";
+import { relationOf, pinned, type SignedPosition } from "../../../core/authors/position.ts";
 import { sha256Hex } from "../../../core/kernel/digest.ts";
 import { quoted } from "../../../core/kernel/text.ts";
 import { localConfig } from "../server/local-server.ts";
@@ -51,7 +51,7 @@ function pathOf(session: Session): string {
   return join(configPath(host, "authors"), `${sha256Hex(Buffer.from(server), 16)}.json`);
 }
 
-function load(path: string): AuthorsStanding | null {
+function load(path: string): SignedPosition | null {
   const text = existsSync(path) ? loadText(path, 65_536) : undefined;
   try {
     return text === undefined ? null : saved.parse(JSON.parse(text));
@@ -63,14 +63,14 @@ function load(path: string): AuthorsStanding | null {
 }
 
 /** What vigocli saw last at the server of this session; null when it has seen nothing there. */
-export function remembered(session: Session): AuthorsStanding | null {
+export function remembered(session: Session): SignedPosition | null {
   return load(pathOf(session));
 }
 
 /** Throws `Refused` with the codes of storage. */
-function store(path: string, standing: AuthorsStanding): void {
+function store(path: string, position: SignedPosition): void {
   makeFolder(dirname(path), secretFolderMode);
-  saveFile(path, Buffer.from(`${JSON.stringify(saved.parse(standing))}\n`), secretFileMode);
+  saveFile(path, Buffer.from(`${JSON.stringify(saved.parse(position))}\n`), secretFileMode);
 }
 
 function pathsOfAllServers(path: string): string[] {
@@ -81,7 +81,7 @@ function pathsOfAllServers(path: string): string[] {
 }
 
 /** Like `remembered`, but a newer release of the same authors counts even if it was seen at another server. */
-export function newestKnown(session: Session): AuthorsStanding | null {
+export function newestKnown(session: Session): SignedPosition | null {
   const all = pathsOfAllServers(pathOf(session)).flatMap((path) => load(path) ?? []);
   const own = remembered(session);
   return own === null ? null : all.reduce((best, one) => (relationOf(one, best) === "newer" ? one : best), own);
@@ -106,10 +106,10 @@ export function rememberedLists(session: Session, hash: string): readonly Author
 }
 
 /** Stores what is live at this server. If that fails, as for a user without a home folder, it only prints a note. */
-export function remember(session: Session, standing: AuthorsStanding, lists: readonly SignedText[] = []): void {
+export function remember(session: Session, position: SignedPosition, lists: readonly SignedText[] = []): void {
   try {
-    store(pathOf(session), standing);
-    const path = listsPath(session, standing.list);
+    store(pathOf(session), position);
+    const path = listsPath(session, position.list);
     if (lists.length > 0 && !existsSync(path))
       saveFile(path, encodeSigning({ lists, release: null, salt: new Uint8Array(0) }), secretFileMode);
   } catch (caught) {
@@ -124,7 +124,7 @@ export function remember(session: Session, standing: AuthorsStanding, lists: rea
  */
 export function acceptLive(
   session: Session,
-  shown: AuthorsStanding | null,
+  shown: SignedPosition | null,
   lists: readonly SignedText[],
   allowsConflict: boolean,
 ): void {
@@ -133,7 +133,7 @@ export function acceptLive(
   const all = pathsOfAllServers(path)
     .flatMap((one) => load(one) ?? [])
     .filter(({ isOn }) => isOn);
-  // How the shown standing compares with that of every server (`relations`), and with this server's (`toOwn`).
+  // How the shown position compares with that of every server (`relations`), and with this server's (`toOwn`).
   // "foreign" means that the lists of authors are unrelated, and "beside" that both were changed independently from a
   // common list. If no authors are remembered for this server, whatever it shows counts as newer.
   const relations = new Set(shown === null ? [] : all.map((one) => relationOf(shown, one)));

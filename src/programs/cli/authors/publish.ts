@@ -9,7 +9,7 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { isUnderWay } from "../../../adapters/status/rollout-text.ts";
 import { signersOf, followsOnly } from "../../../core/authors/list.ts";
 import { releaseOf } from "../../../core/authors/release.ts";
-import { comesAfter } from "../../../core/authors/standing.ts";
+import { comesAfter } from "../../../core/authors/position.ts";
 import { equalBytes } from "../../../core/kernel/bytes.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { withPlan } from "../../../core/policy/codec.ts";
@@ -33,8 +33,8 @@ import {
 import { bodyDigest, release } from "./release.ts";
 
 /** The policy with a new, unsigned release. Its number is the time, and always above that of the live release. */
-function nextDraft({ host }: Session, policy: Policy, { lists, standing }: SignedVersion): Draft {
-  return draftOf(policy, lists, Math.max(host.nowMs(), standing.number + 1));
+function nextDraft({ host }: Session, policy: Policy, { lists, position }: SignedVersion): Draft {
+  return draftOf(policy, lists, Math.max(host.nowMs(), position.number + 1));
 }
 
 /** Signs and publishes the user's stacks/. If that equals the live policy, it only reports that nothing changes. */
@@ -92,7 +92,7 @@ export async function rollBack(session: Session, options: PublishOptions, named:
   if (isLive && (await session.ask("config-history", {})).isDisputed !== true)
     throw new Refused(versionIsLive(old.version));
   // Its signatures vouch for the old version only if they are complete, and made under today's list or a predecessor.
-  const isOurs = old.standing?.missing === 0 && live.standing.lists.includes(old.standing.list);
+  const isOurs = old.position?.missing === 0 && live.position.lists.includes(old.position.list);
   requireVouched(session, old, isOurs ? releaseSigners(old, live) : [], options, true);
   const message = options.message === "" ? `back to version ${old.version}` : options.message;
   const draft = nextDraft(session, old.policy, live);
@@ -108,10 +108,10 @@ export async function publishProposal(
 ): Promise<Published | null> {
   const live = withAuthors(await fetchLive(session, true));
   const proposal = await fetchVersion(session, named);
-  const { version, standing, policy, lists } = proposal;
+  const { version, position, policy, lists } = proposal;
   const { signing } = policy;
   const list = lists.at(-1);
-  if (signing === undefined || list === undefined || standing === null || standing.missing === 0)
+  if (signing === undefined || list === undefined || position === null || position.missing === 0)
     throw badUsage(
       "This version is not waiting for a signature.",
       named,
@@ -119,16 +119,16 @@ export async function publishProposal(
     );
   if (options.staged === true && policy.plan === undefined)
     throw badUsage("Authors sign the plan too, and this proposal has none.", named, "vigocli config propose --staged");
-  if (live.version > version || !comesAfter(standing, live.standing)) {
+  if (live.version > version || !comesAfter(position, live.position)) {
     const refusal = planChanged(`version ${live.version} was published after this proposal`);
     throw new Refused({ ...refusal, next: "run `vigocli config pull`, then make the change and publish it again" });
   }
   // The author reads the policy but signs the release, and machines obey the release, so the two have to agree.
-  if (signing.release !== null && !equalBytes(signing.release.bytes, releaseOf(policy, signing.salt, standing)))
+  if (signing.release !== null && !equalBytes(signing.release.bytes, releaseOf(policy, signing.salt, position)))
     throw new Refused(versionUnreadable(version, "its release names other catalogs than its policy gives"));
   const changesList = list.hash !== live.list.hash;
   if (changesList) {
-    if (!followsOnly(lists, live.standing.lists))
+    if (!followsOnly(lists, live.position.lists))
       throw new Refused(versionUnreadable(version, "its list of authors would also count in another fleet"));
     await requireReadyForList(session, options, live);
   }
@@ -162,10 +162,10 @@ function requireVouched(
   options: PublishOptions,
   comparesWithStacks: boolean,
 ): void {
-  const { version, policy, standing } = sent;
+  const { version, policy, position } = sent;
   const own = comparesWithStacks ? readStacksFolder(ownStacks(session, options.stacks).folder) : null;
   const isOwn = own?.ok === true && bodyDigest(own.policy) === bodyDigest(policy);
-  const when = standing === null || standing.number === 0 ? "" : ` at ${wallText(standing.number)}`;
+  const when = position === null || position.number === 0 ? "" : ` at ${wallText(position.number)}`;
   const who = signers.length === 0 ? "none of the current authors" : `${signers.join(" and ")}${when}`;
   const stacks = own?.ok === true ? ` Your own stacks/ says ${isOwn ? "the same" : "something else"}.` : "";
   session.note(`Version ${version} was signed by ${who}.${stacks}`);

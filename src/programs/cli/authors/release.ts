@@ -13,7 +13,7 @@ import { countText } from "../../../adapters/wording/amount-text.ts";
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { lineage, parseLists, type AuthorList } from "../../../core/authors/list.ts";
 import { pinText, releaseBytes, saltedHash, treeHash } from "../../../core/authors/release.ts";
-import { standingOf } from "../../../core/authors/standing.ts";
+import { positionOf } from "../../../core/authors/position.ts";
 import { required } from "../../../core/kernel/assert.ts";
 import { sha256 } from "../../../core/kernel/digest.ts";
 import { isHostname } from "../../../core/pattern/hostname.ts";
@@ -139,13 +139,13 @@ export function showSigned(
   { signing }: Draft,
   facts: readonly HeadingLine[],
 ): Published | null {
-  const standing = required(standingOf(signing) ?? undefined, "what was signed cannot be read");
-  const { signers: by, missing, isOn } = standing;
-  if (missing === 0) remember(session, standing, signing.lists);
+  const position = required(positionOf(signing) ?? undefined, "what was signed cannot be read");
+  const { signers: by, missing, isOn } = position;
+  if (missing === 0) remember(session, position, signing.lists);
   return showPublished(session, published, facts, {
     by,
     missing,
-    pin: missing === 0 && isOn ? pinText(standing) : null,
+    pin: missing === 0 && isOn ? pinText(position) : null,
   });
 }
 
@@ -221,13 +221,13 @@ async function signedDryRun(
   if (hostname === undefined) return { on };
   if (!isHostname(hostname) || !`${hostname}.`.startsWith(`${on.toLowerCase()}.`))
     throw badUsage("A dry run is signed for a hostname, so --on must be a hostname.", on, "vigocli envoys list");
-  const { list, standing } = withAuthors(live);
+  const { list, position } = withAuthors(live);
   const salt = newSalt();
   const catalog = new LivePolicy(draft, 0, "").catalogFor(hostname)?.bytes ?? new Uint8Array(0);
   const nowMs = session.host.nowMs();
   // A signed dry run has a number, usually the time, and a machine accepts each number once. If the live release's
   // number is ahead of this clock, a random step above it keeps two dry runs from using the same one.
-  const number = nowMs > standing.number ? nowMs : standing.number + randomInt(1, 2 ** 20);
+  const number = nowMs > position.number ? nowMs : position.number + randomInt(1, 2 ** 20);
   const lines = [{ match: hostname, hash: saltedHash(salt, sha256(catalog)) }];
   const bytes = releaseBytes({ list: list.hash, number }, treeHash(newSalt(), draft), lines);
   const duty: Duty = { text: { bytes, signatures: [] }, namespace: "vigo-dry-run", lists: [list] };

@@ -6,7 +6,7 @@ import { stacksReader } from "../../../adapters/compiler/pull.ts";
 import { withWarnings } from "../../../adapters/compiler/rollout.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { pinText } from "../../../core/authors/release.ts";
-import { relationOf } from "../../../core/authors/standing.ts";
+import { relationOf } from "../../../core/authors/position.ts";
 import { required } from "../../../core/kernel/assert.ts";
 import { encodePolicy } from "../../../core/policy/codec.ts";
 import { hexOfBytes } from "../../admin-api/words.ts";
@@ -28,7 +28,7 @@ export async function restore(session: Session, options: PublishOptions): Promis
     throw new Refused({ code: "AUTHORS_OFF", message: "vigocli holds no list of authors for this server.", next });
   }
   let live = await fetchVersion(session);
-  const relation = live.standing === null ? "foreign" : relationOf(live.standing, known);
+  const relation = live.position === null ? "foreign" : relationOf(live.position, known);
   // There is something to restore only if the bolt has no list, an unrelated one ("foreign"), or an older release.
   if (relation !== "foreign" && relation !== "older") {
     const message = "This bolt still has its list of authors; there is nothing to restore.";
@@ -44,7 +44,7 @@ export async function restore(session: Session, options: PublishOptions): Promis
   const duties = dutiesOf(draft.signing);
   if (missingSignatures(duties, signersFor(session.host, options.key, duties)) > 0)
     throw noAuthor(duties, "A restore needs all required signatures in one command");
-  if (relation === "foreign" || live.standing?.isOn !== true) {
+  if (relation === "foreign" || live.position?.isOn !== true) {
     await session.confirm("Make this bolt follow the authors that vigocli knows?", false, reaches);
     await session.ask("authors-reset", { pin: pinText(known) });
     live = await liveAfterReset(session);

@@ -7,7 +7,8 @@ import type { Command } from "commander";
 import type { Column } from "../../../adapters/terminal/listing.ts";
 import { ageText, countText } from "../../../adapters/wording/amount-text.ts";
 import { runChecks } from "../../../adapters/checks/checks.ts";
-import { failedBy, ok, checkName, type Finding } from "../../../adapters/status/finding.ts";
+import { checkName, type CheckName } from "../../../adapters/status/check-names.ts";
+import { failedBy, ok, type Finding } from "../../../adapters/status/finding.ts";
 import { previewChecks } from "../../../adapters/checks/preview-checks.ts";
 import { peerAdvice } from "../../../adapters/checks/spanner-checks.ts";
 import type { BoltJson, StatusJson } from "../../../adapters/status/status-json.ts";
@@ -102,7 +103,7 @@ async function allFindings(session: Session): Promise<Finding[]> {
     return [...local, ...(await withDatabaseFindings(stopped, config))];
   }
   const reported = status.findings ?? (await checkOldServer(session, status, config));
-  const reportedFor = (check: string): Finding | undefined => reported.find((one) => one.check === check);
+  const reportedFor = (check: CheckName): Finding | undefined => reported.find((one) => one.check === check);
   // The server's own finding wins over that about its files, unless the files would keep it from starting again.
   const merged = local.map((one) => {
     const other = reportedFor(one.check);
@@ -194,7 +195,7 @@ function localFindings(session: Session): LocalFindings {
   const findings: Finding[] = [];
   let config: ServerConfig | null = null;
   // Runs one check: `work` returns what to say if all is well, and throws `Refused` otherwise.
-  const look = (check: string, work: () => string): void => {
+  const look = (check: CheckName, work: () => string): void => {
     try {
       findings.push(ok(check, work()));
     } catch (caught) {
@@ -246,7 +247,7 @@ function localFindings(session: Session): LocalFindings {
 async function portFinding({ apiListen }: ServerConfig, host: CliHost): Promise<Finding> {
   const { port } = apiListen;
   const isTaken = port !== 0 && (await host.dial(apiListen.host ?? "127.0.0.1", port, dialMs));
-  const check = `port ${port}`;
+  const check = `port ${port}` as const;
   if (!isTaken) return { check, result: "failed", says: "nothing listens on this port", next: "start vigosrv" };
   return {
     check,
@@ -267,7 +268,7 @@ function clockFinding({ name, skewMs, marks }: BoltJson): Finding {
  * closed.
  */
 async function peerFinding(peer: BoltJson, host: CliHost): Promise<Finding> {
-  const check = `peer ${peer.name}`;
+  const check = `peer ${peer.name}` as const;
   const addresses = peer.addresses.grpc;
   if (addresses.length === 0)
     return { check, result: "warning", says: "its address is not known", next: "vigocli spanner bolt show" };

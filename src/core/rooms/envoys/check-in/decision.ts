@@ -141,7 +141,7 @@ function decideAnswer(
   if (placement.type === "removed") return refuse(refusals.envoyRemoved(hostname));
   const { type: answer, write } = placement;
   if (answer === "elsewhere" && write === null)
-    return { type: "reply", reply: elsewhereReply(room.claimedBy, held, world) };
+    return { type: "reply", reply: elsewhereReply(room.reportedBy, held, world) };
   const entry = room.ledger.get(envoy);
   const onRecord = answer === "placed" ? entry?.record : undefined;
   const record = required(write ?? onRecord, "a changed placement has no record to write");

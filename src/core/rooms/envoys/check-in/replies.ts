@@ -13,7 +13,7 @@ import { hasDeparted } from "../../../roster/view.ts";
 import type { World } from "../../context.ts";
 import * as refusals from "../refusals.ts";
 import { endpointOf } from "./endpoints.ts";
-import type { ClaimedFleetOf } from "../../../protocol/machines.ts";
+import type { ReportedFleetOf } from "../../../protocol/machines.ts";
 
 /**
  * The span in ms over which `envoys` agents spread their reconnections, as after a restart of their bolt (EV-13).
@@ -48,7 +48,7 @@ export function placedReply({ state }: EnvoyRecord, assignment: SignedAssignment
  * may be the owner's own server under a new key.
  */
 export function elsewhereReply(
-  claimedBy: ClaimedFleetOf,
+  reportedBy: ReportedFleetOf,
   held: Placement,
   world: World,
 ): Extract<AgentReply, { type: "wait" }> {
@@ -57,7 +57,7 @@ export function elsewhereReply(
     ? refusals.ownerGone(owner)
     : refusals.ownerElsewhere(owner);
   const intervalMs = Math.round(toMs(world.config.checkinUs));
-  const spreadMs = spreadOf(Math.max(1, claimedBy(held.owner)?.size ?? 0), intervalMs);
+  const spreadMs = spreadOf(Math.max(1, reportedBy(held.owner)?.size ?? 0), intervalMs);
   // The agent comes back sooner if its owner has a standby, which may be promoted at any moment.
   const isSoon = world.roster.view().standbys.has(held.owner);
   const answer = waitReply(refusal, isSoon ? Math.min(spreadMs, intervalMs) : retryMsMax(intervalMs, spreadMs));

@@ -183,7 +183,7 @@ function dueEnvoys(room: EnvoysRoom, world: World): EnvoyId[] {
  */
 function hasEnrolledElsewhere(room: EnvoysRoom, record: EnvoyRecord, world: World): boolean {
   if (!isEnrolling(record.state) || !isOfflineEphemeral(room, record.envoy, world)) return false;
-  return [...world.links].some((bolt) => room.claimedBy(bolt)?.get(record) !== undefined);
+  return [...world.links].some((bolt) => room.reportedBy(bolt)?.get(record) !== undefined);
 }
 
 /** Whether there is a reason not to forget an offline machine now. */
@@ -195,12 +195,12 @@ export function isKept(room: EnvoysRoom, envoy: EnvoyId, world: World): boolean 
  * A rollout needs the machines that its version may have harmed. And while the last fleet of a gone bolt lists a machine,
  * only the record here says that it has found another bolt.
  */
-function isNeeded({ claimedBy }: EnvoysRoom, record: EnvoyRecord, world: World): boolean {
+function isNeeded({ reportedBy }: EnvoysRoom, record: EnvoyRecord, world: World): boolean {
   if (world.isSuspect(record.envoy)) {
     cover("an ephemeral machine was kept for a rollout");
     return true;
   }
-  return record.state.type === "held" && goneBolts(world).some((bolt) => claimedBy(bolt)?.get(record) !== undefined);
+  return record.state.type === "held" && goneBolts(world).some((bolt) => reportedBy(bolt)?.get(record) !== undefined);
 }
 
 /** Whether work is under way whose end would write of the envoy again. */

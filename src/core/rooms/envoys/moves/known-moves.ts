@@ -29,7 +29,7 @@ import { hasDeparted } from "../../../roster/view.ts";
 import type { World } from "../../context.ts";
 import type { HandedOverEnvoy, Ledger } from "../records/ledger.ts";
 import { silentCadences } from "../records/presence.ts";
-import type { ClaimedFleetOf } from "../../../protocol/machines.ts";
+import type { ReportedFleetOf } from "../../../protocol/machines.ts";
 
 interface KnownMove extends MoveNotice {
   /** The last bolts that it left; copies of their fleets may still have it. */
@@ -61,7 +61,7 @@ const slowSourceTimeout = ofMs(55_000);
 interface Room {
   readonly moving: MovingState;
   readonly ledger: Ledger;
-  readonly claimedBy: ClaimedFleetOf;
+  readonly reportedBy: ReportedFleetOf;
 }
 
 export const renewInterval: Micros = ofMs(300_000);
@@ -194,7 +194,7 @@ export function forgetOldMoves(room: Room, world: World): void {
   for (const [envoy, move] of room.moving.known) {
     if (move.until > world.now) continue;
     const isNeeded = move.sources.some((bolt) => {
-      const fleet = hidesRowOf(move, bolt, world) ? room.claimedBy(bolt) : null;
+      const fleet = hidesRowOf(move, bolt, world) ? room.reportedBy(bolt) : null;
       return fleet !== null && rowIn(fleet, bolt, move.row, world) !== undefined;
     });
     if (!isNeeded) room.moving.known.delete(envoy);
@@ -216,12 +216,12 @@ function rowIn(fleet: FleetTree, bolt: BoltId, key: FleetKey, { links, self }: W
 
 /** The height of the placement by which a bolt serves the envoy, as far as is known here. */
 function servedAt(
-  { ledger, claimedBy }: Room,
+  { ledger, reportedBy }: Room,
   bolt: BoltId,
   key: FleetKey,
   world: World,
 ): Pick<FleetRow, "fence" | "generation"> | undefined {
-  return bolt === world.self ? ledger.receiptOf(key.envoy)?.message.placement : claimedBy(bolt)?.get(key);
+  return bolt === world.self ? ledger.receiptOf(key.envoy)?.message.placement : reportedBy(bolt)?.get(key);
 }
 
 function hasReached(room: Room, bolt: BoltId, { row }: MoveNotice, world: World): boolean {
@@ -252,12 +252,12 @@ function isOpen(room: Room, move: KnownMove, world: World): boolean {
 
 /** Whether the source has not reported the move again, and serves the envoy under the name that it had before. */
 function isRenameForgotten(
-  { moving, claimedBy }: Room,
+  { moving, reportedBy }: Room,
   { from, row, isUnconfirmed }: KnownMove,
   world: World,
 ): boolean {
   const isUnreported = world.links.has(from) && (moving.unconfirmedUntil.get(from) ?? Infinity) <= world.now;
-  const fleet = isUnconfirmed === true && isUnreported ? claimedBy(from) : null;
+  const fleet = isUnconfirmed === true && isUnreported ? reportedBy(from) : null;
   return fleet !== null && servedRowsOf(fleet).has(row.envoy);
 }
 

@@ -320,12 +320,12 @@ function rowOf(room: EnvoysRoom, envoy: EnvoyId, world: World): FleetRow | null 
  * is another bolt that is fenced, or if the last known fleet of a fenced or departed bolt still lists the envoy.
  * Without the row, other bolts would go on listing the envoy and might adopt it.
  */
-function isFromDead({ claimedBy }: EnvoysRoom, { envoy }: EnvoyRecord, { owner }: Placement, world: World): boolean {
+function isFromDead({ reportedBy }: EnvoysRoom, { envoy }: EnvoyRecord, { owner }: Placement, world: World): boolean {
   const view = world.roster.view();
   const { fenced, admitted, members } = view;
   const departed = admitted.length === members.length ? [] : admitted.filter(({ id }) => hasDeparted(view, id));
   const hasRow = (bolt: BoltId): boolean => {
-    const fleet = bolt === world.self ? null : claimedBy(bolt);
+    const fleet = bolt === world.self ? null : reportedBy(bolt);
     return fleet !== null && servedRowsOf(fleet).has(envoy);
   };
   return (

@@ -26,7 +26,7 @@ export function answerStored(
       ctx.emit({ type: "arrived", envoy: record, placement: placementOf(record) });
       return serve(room, answer.call, record.envoy, answer.details, ctx);
     case "elsewhere":
-      return ctx.respond(answer.call, elsewhereReply(room.claimedBy, placementOf(record), ctx.world));
+      return ctx.respond(answer.call, elsewhereReply(room.reportedBy, placementOf(record), ctx.world));
     case "placed":
       if (assignment !== null) ctx.respond(answer.call, placedReply(record, assignment));
       return;

@@ -172,7 +172,7 @@ export function onTaken(room: EnvoysRoom, outcome: CallOutcome, bolt: BoltId, ct
  * disk. It gets the receipt back at the next check-in, and no change of its list tells of that.
  */
 function isListedAt(room: EnvoysRoom, owner: BoltId, record: EnvoyRecord | null): boolean {
-  const fleet = room.claimedBy(owner);
+  const fleet = room.reportedBy(owner);
   if (record?.state.type !== "held" || fleet === null) return false;
   const row = fleet.get(record) ?? movedRowsOf(fleet).get(record.envoy);
   return row !== undefined && comparePlacements({ ...row, owner }, placementOf(record)) > 0;

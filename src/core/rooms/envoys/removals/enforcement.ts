@@ -114,7 +114,7 @@ export function checkDeadFleets(room: EnvoysRoom, ctx: EnvoysContext): void {
   const records = new Map<EnvoyId, EnvoyRecord>();
   for (const { id: owner } of view.admitted) {
     if (owner === world.self || !isLost(view, owner)) continue;
-    for (const row of room.claimedBy(owner)?.rows() ?? []) {
+    for (const row of room.reportedBy(owner)?.rows() ?? []) {
       const { envoy, hostname, fence, generation } = row;
       if (!isServedRow(row) || ledger.get(envoy) !== undefined || mustWait(room, envoy)) continue;
       const verdict = verdictOn(ledger.log.removalsOf(envoy), { fence, generation, owner }, null, world);

@@ -62,7 +62,7 @@ function followRedirect(room: EnvoysRoom, record: EnvoyRecord, ctx: EnvoysContex
   if (fence === 0 || generation > 0) return;
   const view = world.roster.view();
   for (const { id } of view.admitted) {
-    const fleet = id !== world.self && isLost(view, id) ? room.claimedBy(id) : null;
+    const fleet = id !== world.self && isLost(view, id) ? room.reportedBy(id) : null;
     const row = fleet === null ? undefined : (fleet.get(record) ?? servedRowsOf(fleet).get(record.envoy));
     if (row?.fence === fence - 1) want(room.runs, record.envoy, [id]);
   }

@@ -45,10 +45,10 @@ export function onPairDue(room: EnvoysRoom, ctx: EnvoysContext): void {
 }
 
 /** The hostnames that this bolt serves under one key (`here`) and `bolt` under another (`there`). */
-function conflictsWith(bolt: BoltId, { ledger, served, claimedBy }: EnvoysRoom, world: World): HostnameConflict[] {
+function conflictsWith(bolt: BoltId, { ledger, served, reportedBy }: EnvoysRoom, world: World): HostnameConflict[] {
   const found: HostnameConflict[] = [];
   if (ledger.held() === 0 || !world.links.has(bolt)) return found;
-  for (const row of claimedBy(bolt)?.rows() ?? []) {
+  for (const row of reportedBy(bolt)?.rows() ?? []) {
     const { hostname, envoy: there } = row;
     const here = ledger.holderOf(hostname) ?? there;
     if (here === there || !isServedRow(row) || served.get(here) === undefined) continue;

@@ -41,12 +41,12 @@ export function correctedCounts(listing: Listing, world: World): ListedCounts {
     return { bolt, name: nameOf(world, bolt), why, counters, enrolled: enrolled.length, hostnames };
   });
   const recounted: (readonly [BoltId, Counters])[] = [];
-  for (const [bolt, { claimed, tree, arriving }] of listing.bolts) {
-    if (tree === claimed || whyGone(bolt, world) !== null) continue;
+  for (const [bolt, { reported, tree, arriving }] of listing.bolts) {
+    if (tree === reported || whyGone(bolt, world) !== null) continue;
     const kept = servedIn(tree).size - arriving.length;
     // Those that are still on their way are offline, and `movingCounts` has them.
     const onTheirWay = arriving.filter(({ reachability }) => reachability === "offline");
-    if (kept < servedIn(claimed).size) recounted.push([bolt, countersWithout(servedIn(tree), onTheirWay)]);
+    if (kept < servedIn(reported).size) recounted.push([bolt, countersWithout(servedIn(tree), onTheirWay)]);
   }
   return {
     ...(unserved.length > 0 && { unserved }),

@@ -1,8 +1,8 @@
 /**
  * Says which machines exist, at which bolt and in which state (QU-120). Whatever lists, counts or previews machines reads
- * this, and never the fleets that bolts claim: those lag while machines move, and stand still once a bolt is gone.
+ * this, and never the fleets that bolts report: those lag while machines move, and stand still once a bolt is gone.
  *
- *   claimed --with the machines on their way to it--> ranked against all others --without those that have left--> listed
+ *   reported --with the machines on their way to it--> ranked against all others --without those that have left--> listed
  *
  * Nothing here changes the state of the bolt, so a status may ask. The fleets are immutable, and are the same objects
  * for as long as nothing changes.
@@ -17,11 +17,11 @@ import type { World } from "../../context.ts";
 import { goneBolts } from "../../gone-bolts.ts";
 import type { QueryRoom } from "../state.ts";
 import { lastFleetOf } from "../unserved/inherited.ts";
-import { Ranking, type Claim } from "./ranking.ts";
+import { Ranking, type ReportedFleet } from "./ranking.ts";
 
 export interface Listed {
   /** What the bolt has last said, with the rows that others know of it. */
-  readonly claimed: FleetTree;
+  readonly reported: FleetTree;
   /** Its machines. A row that says that a machine was removed is among them, for the merge with other bolts' answers. */
   readonly tree: FleetTree;
   /** The rows of `tree` that only the notice of a move has. */
@@ -50,44 +50,47 @@ const none: readonly never[] = [];
 export function listingOf(room: QueryRoom, world: World, { earlier, removed }: Supposing = {}): Listing {
   const { ranking, added, dropped } = cachesOf(room);
   const view = world.roster.view();
-  const claims = new Map<BoltId, Claim & Pick<Listed, "claimed"> & { readonly moves: readonly RowChange[] }>();
+  const reports = new Map<
+    BoltId,
+    ReportedFleet & Pick<Listed, "reported"> & { readonly moves: readonly RowChange[] }
+  >();
   for (const { id, standing: member } of view.admitted) {
     const isDeparted = id === removed || hasDeparted(view, id);
     if (member.status !== "member" && !isDeparted && id !== world.self) continue;
-    const claimed = earlier?.get(id) ?? (id === world.self ? ownClaim(room, world) : lastFleetOf(room, id)?.tree);
-    if (claimed === undefined) continue;
-    const moves = earlier === undefined ? room.moving.changesOf(id, claimed) : none;
+    const reported = earlier?.get(id) ?? (id === world.self ? ownReport(room, world) : lastFleetOf(room, id)?.tree);
+    if (reported === undefined) continue;
+    const moves = earlier === undefined ? room.moving.changesOf(id, reported) : none;
     const standing = isDeparted ? "departed" : view.fenced.has(id) ? "fenced" : "active";
-    claims.set(id, {
-      claimed,
+    reports.set(id, {
+      reported,
       moves,
       standing,
       tree: added(
-        claimed,
+        reported,
         moves.filter(({ after }) => after !== null),
       ),
     });
   }
-  ranking.rank(claims);
+  ranking.rank(reports);
   const bolts = new Map<BoltId, Listed>();
-  for (const [bolt, { claimed, moves }] of claims) {
+  for (const [bolt, { reported, moves }] of reports) {
     const ranked = ranking.fleetOf(bolt);
     const unseen = room.lastFleets.inherited.has(bolt) ? [...(lastFleetOf(room, bolt)?.enrolled ?? none)] : none;
     if (moves.length + unseen.length === 0) {
-      bolts.set(bolt, { claimed, tree: ranked, arriving: none, enrolled: none });
+      bolts.set(bolt, { reported, tree: ranked, arriving: none, enrolled: none });
       continue;
     }
     const counts = (row: FleetRow | null): row is FleetRow => row !== null && ranking.rowOf(row.envoy)?.row === row;
     const left = new Set(moves.map(({ before, after }) => (after === null ? before : null)).filter(counts));
     const enrolled = unseen.filter((row) => counts(row) && !left.has(row));
     const tree = dropped(ranked, removalsOf([...left, ...enrolled]));
-    bolts.set(bolt, { claimed, tree, arriving: moves.map(({ after }) => after).filter(counts), enrolled });
+    bolts.set(bolt, { reported, tree, arriving: moves.map(({ after }) => after).filter(counts), enrolled });
   }
   return { bolts, ranking };
 }
 
 /** The own fleet as it was last read. A machine that was taken from a gone bolt since then must not look unserved. */
-function ownClaim(room: QueryRoom, world: World): FleetTree {
+function ownReport(room: QueryRoom, world: World): FleetTree {
   const tree = room.ownFleet.last?.tree ?? FleetTree.empty;
   const gone = goneBolts(world).map((bolt) => servedRowsOf(lastFleetOf(room, bolt)?.tree ?? FleetTree.empty));
   if (gone.length === 0) return tree;
@@ -123,8 +126,8 @@ export const servedIn: (tree: FleetTree) => FleetTree = memoized((tree: FleetTre
  * Whether a row that a bolt has just sent is of a machine that is known to be elsewhere. If the bolt says that the machine
  * checks in with it, the copies here may be the ones that lag.
  */
-export function isOutdated(row: FleetRow, listed: Pick<Listed, "claimed" | "tree"> | undefined): boolean {
-  if (listed === undefined || listed.tree === listed.claimed || row.reachability === "online") return false;
-  const claimed = listed.claimed.get(row);
-  return claimed !== undefined && compareHeights(claimed, row) >= 0 && listed.tree.get(row) === undefined;
+export function isOutdated(row: FleetRow, listed: Pick<Listed, "reported" | "tree"> | undefined): boolean {
+  if (listed === undefined || listed.tree === listed.reported || row.reachability === "online") return false;
+  const reported = listed.reported.get(row);
+  return reported !== undefined && compareHeights(reported, row) >= 0 && listed.tree.get(row) === undefined;
 }

@@ -12,7 +12,11 @@ import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
 import { compareHeights } from "../../../fleet-model/placement.ts";
 import { Ranking } from "./ranking.ts";
 
-/** Between two steps nothing may change, so the own fleet is brought up to date only while `isInStep`. */
+/**
+ * Methods that show this bolt's own machines first bring its fleet up to date, which they may only while `isInStep`: between
+ * two steps nothing may change. The others ask about gone bolts, and every check-in may call them. They skip that work,
+ * since a listing always has the machines that this bolt has taken from a gone one (`ownReport`).
+ */
 export function machinesView(room: QueryRoom, world: World, isInStep: () => boolean): MachinesView {
   const current = (supposing?: Supposing): Listing => {
     if (isInStep() && world.self !== null) room.ownFleet.upToDate(world);
@@ -55,10 +59,10 @@ function ranked(told: ReadonlyMap<BoltId, readonly FleetRow[]>, copies: Listing[
     const best = copies.rowOf(row.envoy);
     return best === undefined || told.has(best.bolt) || compareHeights(row, best.row) >= 0;
   };
-  const claims = [...told].map(([bolt, rows]) => {
+  const reports = [...told].map(([bolt, rows]) => {
     return [bolt, { tree: FleetTree.of(rows.filter(counts)), standing: "active" }] as const;
   });
   const ranking = new Ranking();
-  ranking.rank(new Map(claims));
-  return new Map(claims.map(([bolt]) => [bolt, ranking.fleetOf(bolt)]));
+  ranking.rank(new Map(reports));
+  return new Map(reports.map(([bolt]) => [bolt, ranking.fleetOf(bolt)]));
 }

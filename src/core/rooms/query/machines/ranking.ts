@@ -9,24 +9,24 @@ import { compareHeights } from "../../../fleet-model/placement.ts";
 import { compareText, memoized } from "../../../kernel/collections.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 
-export interface Claim {
+export interface ReportedFleet {
   readonly tree: FleetTree;
   readonly standing: "active" | "fenced" | "departed";
 }
 
-/** What is left of the claim of one bolt. */
+/** What is left of the report of one bolt. */
 interface Ranked {
-  claim: Claim;
+  report: ReportedFleet;
   /** The rows that do not count, each with the bolt whose row does. */
   readonly outranked: Map<FleetRow, BoltId>;
   readonly takenBy: Map<BoltId, number>;
-  /** The claim without those rows; null when it has to be made anew. */
+  /** The report without those rows; null when it has to be made anew. */
   tree: FleetTree | null;
   /** The rows that have entered or left `outranked` since `tree` was made. */
   readonly flipped: Set<FleetRow>;
 }
 
-const noClaim: Claim = { tree: FleetTree.empty, standing: "active" };
+const noReport: ReportedFleet = { tree: FleetTree.empty, standing: "active" };
 
 /** Up to so many rows are always ranked. The index takes about 70 bytes for each. */
 const rowsAlwaysRanked = 20_000;
@@ -34,18 +34,18 @@ const rowsAlwaysRanked = 20_000;
 const hasMoved = memoized(({ chunks }: FleetTree) => ({ any: chunks.some((chunk) => chunk.moved().length > 0) }));
 
 /** Whether these are large fleets in which every machine still has its first placement, so that no row is higher. */
-function areUnmoved(claims: ReadonlyMap<BoltId, Claim>): boolean {
+function areUnmoved(reports: ReadonlyMap<BoltId, ReportedFleet>): boolean {
   let rows = 0;
-  for (const { tree } of claims.values()) rows += tree.size;
+  for (const { tree } of reports.values()) rows += tree.size;
   return (
     rows > rowsAlwaysRanked &&
-    [...claims.values()].every(({ tree, standing }) => standing === "active" && !hasMoved(tree).any)
+    [...reports.values()].every(({ tree, standing }) => standing === "active" && !hasMoved(tree).any)
   );
 }
 
 export class Ranking {
-  /** The last claims, if they count as they are. They are indexed only when a row is looked up by its key. */
-  #unmoved: ReadonlyMap<BoltId, Claim> | null = null;
+  /** The last reports, if they count as they are. They are indexed only when a row is looked up by its key. */
+  #unmoved: ReadonlyMap<BoltId, ReportedFleet> | null = null;
   readonly #bolts = new Map<BoltId, Ranked>();
   /** The row that counts, for every machine. */
   readonly #best = new Map<EnvoyId, SourcedRow>();
@@ -53,15 +53,15 @@ export class Ranking {
   readonly #rivals = new Map<EnvoyId, readonly SourcedRow[]>();
 
   /** Ranks these fleets. The other methods answer for the last call. */
-  rank(claims: ReadonlyMap<BoltId, Claim>): void {
-    this.#unmoved = areUnmoved(claims) ? claims : null;
+  rank(reports: ReadonlyMap<BoltId, ReportedFleet>): void {
+    this.#unmoved = areUnmoved(reports) ? reports : null;
     // An index that exists is kept up, or it would hold on to old rows.
-    if (this.#unmoved === null || this.#best.size > rowsAlwaysRanked) this.#index(claims);
+    if (this.#unmoved === null || this.#best.size > rowsAlwaysRanked) this.#index(reports);
   }
 
-  #index(claims: ReadonlyMap<BoltId, Claim>): void {
-    for (const bolt of this.#bolts.keys()) if (!claims.has(bolt)) this.#follow(bolt, noClaim);
-    for (const [bolt, claim] of claims) this.#follow(bolt, claim);
+  #index(reports: ReadonlyMap<BoltId, ReportedFleet>): void {
+    for (const bolt of this.#bolts.keys()) if (!reports.has(bolt)) this.#follow(bolt, noReport);
+    for (const [bolt, report] of reports) this.#follow(bolt, report);
   }
 
   rowOf(envoy: EnvoyId): SourcedRow | undefined {
@@ -69,21 +69,21 @@ export class Ranking {
     return this.#best.get(envoy);
   }
 
-  /** The fleet of a bolt without the rows that do not count. It is the very tree of its claim if all do. */
+  /** The fleet of a bolt without the rows that do not count. It is the very tree of its report if all do. */
   fleetOf(bolt: BoltId): FleetTree {
-    if (this.#unmoved !== null) return (this.#unmoved.get(bolt) ?? noClaim).tree;
+    if (this.#unmoved !== null) return (this.#unmoved.get(bolt) ?? noReport).tree;
     const ranked = this.#at(bolt);
-    const { claim, outranked, flipped } = ranked;
+    const { report, outranked, flipped } = ranked;
     const changeOf = (row: FleetRow): RowChange => ({ before: row, after: outranked.has(row) ? null : row });
-    if (outranked.size === 0) ranked.tree = claim.tree;
+    if (outranked.size === 0) ranked.tree = report.tree;
     else
       ranked.tree =
-        ranked.tree?.with([...flipped].map(changeOf)) ?? claim.tree.with([...outranked.keys()].map(changeOf));
+        ranked.tree?.with([...flipped].map(changeOf)) ?? report.tree.with([...outranked.keys()].map(changeOf));
     if (flipped.size > 0) flipped.clear();
     return ranked.tree;
   }
 
-  /** How many machines of this bolt's claim each other bolt has, or has removed. */
+  /** How many machines of this bolt's report each other bolt has, or has removed. */
   takenFrom(bolt: BoltId): ReadonlyMap<BoltId, number> {
     if (this.#unmoved !== null) return new Map();
     return new Map([...this.#at(bolt).takenBy].filter(([by, count]) => by !== bolt && count > 0));
@@ -92,21 +92,21 @@ export class Ranking {
   #at(bolt: BoltId): Ranked {
     let ranked = this.#bolts.get(bolt);
     if (ranked === undefined) {
-      ranked = { claim: noClaim, outranked: new Map(), takenBy: new Map(), tree: null, flipped: new Set() };
+      ranked = { report: noReport, outranked: new Map(), takenBy: new Map(), tree: null, flipped: new Set() };
       this.#bolts.set(bolt, ranked);
     }
     return ranked;
   }
 
-  #follow(bolt: BoltId, claim: Claim): void {
+  #follow(bolt: BoltId, report: ReportedFleet): void {
     const ranked = this.#at(bolt);
-    const before = ranked.claim;
-    ranked.claim = claim;
-    if (claim.tree !== before.tree) {
+    const before = ranked.report;
+    ranked.report = report;
+    if (report.tree !== before.tree) {
       ranked.tree = null;
-      for (const change of claim.tree.changesSince(before.tree)) this.#change(bolt, change);
+      for (const change of report.tree.changesSince(before.tree)) this.#change(bolt, change);
     }
-    if (claim.standing !== before.standing) for (const [envoy, rows] of this.#rivals) this.#judge(envoy, rows);
+    if (report.standing !== before.standing) for (const [envoy, rows] of this.#rivals) this.#judge(envoy, rows);
   }
 
   #change(bolt: BoltId, { before, after }: RowChange): void {
@@ -129,7 +129,7 @@ export class Ranking {
    * an active bolt that serves the machine.
    */
   #judge(envoy: EnvoyId, rows: readonly SourcedRow[]): void {
-    const standingOf = ({ bolt }: SourcedRow): Claim["standing"] => this.#at(bolt).claim.standing;
+    const standingOf = ({ bolt }: SourcedRow): ReportedFleet["standing"] => this.#at(bolt).report.standing;
     const isServed = rows.some((one) => standingOf(one) === "active" && isServedRow(one.row));
     const trusted = isServed ? rows.filter((one) => standingOf(one) !== "departed") : rows;
     const best = trusted.reduce((a, b) => (compareRivals(b, a) > 0 ? b : a));

@@ -18,7 +18,7 @@ import { parsePattern } from "../../../pattern/glob.ts";
 import { isHostname, type Hostname } from "../../../pattern/hostname.ts";
 import { overlap } from "../../../pattern/overlap.ts";
 import type { UnownedNames, UsableToken } from "../../../protocol/server-changes.ts";
-import { claimedBy, claimTexts, restPattern, type ClaimedNames } from "../../../roster/rest.ts";
+import { claimOf, claimTexts, restPattern, type ClaimedNames } from "../../../roster/rest.ts";
 import { Routing } from "../../../roster/routing.ts";
 import type { Member } from "../../../roster/view.ts";
 import type { World } from "../../context.ts";
@@ -41,7 +41,7 @@ export function unownedAfter(
   const before = routingWith(world, bolt, "active");
   const after = routingWith(world, bolt, supposed);
   const isLost = (name: Hostname): boolean => !canEnroll(after, name) && canEnroll(before, name);
-  const patterns = typeof supposed === "string" ? claimTexts(claimedBy(bolt)) : [];
+  const patterns = typeof supposed === "string" ? claimTexts(claimOf(bolt)) : [];
   const trees = world.machines.fleets().flatMap(({ tree }) => tree ?? []);
   return lostNames(trees, tokens, patterns, isLost);
 }

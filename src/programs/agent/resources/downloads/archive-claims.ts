@@ -45,9 +45,10 @@ export function claimsFinder(top: string, ctx: ResourceContext): (entry: Unpacke
 }
 
 /**
- * Under release 0.2.0, a `paths` resource gave the record away with the rest. Returns what can be believed of a record
- * that `uid` may have written: no attributes, and only entries that are that user's anyway. Null if the policy does not
- * explain this owner.
+ * The record of an archive lies among the unpacked files, and should belong to the agent. But under release 0.2.0, a
+ * `paths` resource that changed the owner of those files changed that of the record too, so the user `uid` may have edited
+ * it. Returns the part that is safe to believe: no attributes, and only entries that belong to that user anyway. Null if
+ * the policy does not explain why the record has this owner.
  */
 export async function believedPart(
   top: string,

@@ -1,17 +1,17 @@
 /** Finds out whether an envoy belongs to this bolt, for requests such as dry runs that are no check-in (DY-5). */
 import type { FleetKey } from "../../../fleet-model/fleet-row.ts";
-import type { AgentStanding, World } from "../../context.ts";
+import type { Whereabouts, World } from "../../context.ts";
 import { elsewhereReply } from "./replies.ts";
 import { lastKnown } from "../records/lookup.ts";
 import * as refusals from "../refusals.ts";
 import type { EnvoysRoom } from "../state.ts";
 
 /** An envoy that is expected here counts: its agent has enrolled, or was handed over, and not checked in yet. */
-export function standingOf(
-  { ledger, served, claimedBy }: Pick<EnvoysRoom, "ledger" | "served" | "claimedBy">,
+export function whereaboutsOf(
+  { ledger, served, reportedBy }: Pick<EnvoysRoom, "ledger" | "served" | "reportedBy">,
   key: FleetKey,
   world: World,
-): AgentStanding {
+): Whereabouts {
   if (world.phase === "removed" || world.phase === "left") {
     return { type: "wait", retryMs: 30_000, refusal: refusals.notServing(world.phase) };
   }
@@ -22,5 +22,5 @@ export function standingOf(
   const last = lastKnown(ledger, key, world).find(({ envoy }) => envoy === key.envoy);
   if (last === undefined) return { type: "refused", refusal: refusals.envoyUnknown(key.hostname) };
   if (last.state === "removed") return { type: "refused", refusal: refusals.envoyRemoved(last.hostname) };
-  return elsewhereReply(claimedBy, last.placement, world);
+  return elsewhereReply(reportedBy, last.placement, world);
 }

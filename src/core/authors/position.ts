@@ -1,5 +1,5 @@
 /**
- * Orders signed versions of a policy, for bolts and vigocli (AU-15, AU-19). The "standing" of a version is all that is
+ * Orders signed versions of a policy, for bolts and vigocli (AU-15, AU-19). The "position" of a version is all that is
  * needed for that: its list of authors, the ancestors of that list, and the number and digest of its release.
  */
 import type { Signing } from "../policy/signing.ts";
@@ -7,13 +7,13 @@ import { lineage, parseLists, shortfall, signersOf } from "./list.ts";
 import { isOlder, parseHead, type Pin, type Position } from "./release.ts";
 
 /** A bolt stores this as JSON, so the names of the fields must not change. */
-export interface AuthorsStanding extends Position {
+export interface SignedPosition extends Position {
   readonly isOn: boolean;
   /** The hashes of its list and of that list's ancestors. */
   readonly lists: readonly string[];
 }
 
-export interface VersionStanding extends AuthorsStanding {
+export interface VersionPosition extends SignedPosition {
   readonly signers: readonly string[];
   /** How many more authors have to sign at least; above 0 it is a proposal. */
   readonly missing: number;
@@ -22,7 +22,7 @@ export interface VersionStanding extends AuthorsStanding {
 }
 
 /** Returns null when a list or the release is malformed, or the release does not belong to the last list. */
-export function standingOf({ lists: texts, release }: Signing): VersionStanding | null {
+export function positionOf({ lists: texts, release }: Signing): VersionPosition | null {
   const lists = parseLists(texts);
   const last = lists.at(-1);
   if (last === undefined || lists.length < texts.length || (last.need === 0) !== (release === null)) return null;
@@ -42,7 +42,7 @@ export function standingOf({ lists: texts, release }: Signing): VersionStanding 
   };
 }
 
-export function pinned({ list, number }: Pin): AuthorsStanding {
+export function pinned({ list, number }: Pin): SignedPosition {
   return { list, number, id: "", isOn: true, lists: [list] };
 }
 
@@ -50,7 +50,7 @@ export function pinned({ list, number }: Pin): AuthorsStanding {
 export type Relation = "same" | "newer" | "older" | "beside" | "foreign";
 
 /** Compares `one` with `held`: "newer" means that `one` is the newer. */
-export function relationOf(one: AuthorsStanding, held: AuthorsStanding): Relation {
+export function relationOf(one: SignedPosition, held: SignedPosition): Relation {
   if (one.list === held.list) {
     if (one.id === held.id) return "same";
     return isOlder(one, held) ? "older" : "newer";
@@ -61,6 +61,6 @@ export function relationOf(one: AuthorsStanding, held: AuthorsStanding): Relatio
 }
 
 /** Whether a version is newer than `held`, or will be once it has its missing signatures. */
-export function comesAfter(one: VersionStanding, held: AuthorsStanding): boolean {
+export function comesAfter(one: VersionPosition, held: SignedPosition): boolean {
   return relationOf(one, held) === "newer" || (one.missing > 0 && one.after.includes(held.list));
 }
