@@ -68,7 +68,7 @@ export function formsText(chosen: readonly string[] = []): string {
   return [
     ...section(steps, stepsHeading, `  Every step takes dry_run. ${dryRun.description ?? ""}`),
     ...section(faults, faultsHeading),
-    "Times are 200ms, 5s, 10m; a share is 20%; a range 1ms..20ms. More: docs/testbed/scenarios.md\n",
+    "Times are 200ms, 5s, 10m; a share is 20%; a range 1ms..20ms. More: docs/simulator/scenarios.md\n",
   ].join("\n");
 }
 

@@ -1,4 +1,4 @@
-/** The tiers of the fault model (docs/concepts/promises.md): how many disasters a random scenario may hold. */
+/** The tiers of the fault model (docs/reference/promises.md): how many disasters a random scenario may hold. */
 import { traitsOf } from "../scenario/fault-forms.ts";
 import type { EventGroup, EventInput } from "./event-group.ts";
 import type { ScenarioRandom } from "./scenario-random.ts";

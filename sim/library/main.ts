@@ -1,4 +1,4 @@
-/** The functions of `vigo-spanner/sim`, the simulator as a library (docs/testbed/library.md). Importing it does nothing. */
+/** The functions of `vigo-spanner/sim`, the simulator as a library (docs/reference/library.md). Importing it does nothing. */
 import type * as FastCheck from "fast-check";
 import { contentText } from "../scenario/content-text.ts";
 import { scenarioArbitrary } from "./arbitrary.ts";

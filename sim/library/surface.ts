@@ -1,5 +1,5 @@
 /**
- * The types that users of `vigo-spanner/sim` see (docs/testbed/library.md). They are promised: a later release may add to
+ * The types that users of `vigo-spanner/sim` see (docs/reference/library.md). They are promised: a later release may add to
  * them, and changes nothing. So they name no type of the simulator, and the build refuses an import of one.
  */
 import type { Fault, Scenario, State, Status, Step, Topic } from "./gen/schemas.ts";

@@ -1,4 +1,4 @@
-# Planted bugs for vigosim mutants, by area. docs/concepts/determinism.md explains the fields.
+# Planted bugs for vigosim mutants, by area. docs/contributing/determinism.md explains the fields.
 merge:
   first-profile-stays:
     # A bolt that ignored its own profiles too would write them without end, and hang before any oracle could object.
@@ -1367,7 +1367,7 @@ manual:
     replace: "sickIn(run).find(({ id }) => !sickBefore.includes(id));"
     with: "sickIn(run).at(0);"
   audit-misses-freezes-by-pattern:
-    bug: "audit log --envoy leaves out the freezes whose pattern matches the machine. Against operating/audit.md, Filters, and promises.md P9."
+    bug: "audit log --envoy leaves out the freezes whose pattern matches the machine. Against reference/audit.md, Filters, and promises.md P9."
     in: src/core/rooms/journal/search.ts
     replace: "const pattern = byPattern.has(entry.verb) ?"
     with: 'const pattern = entry.verb === "envoys-push" ?'

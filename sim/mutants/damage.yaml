@@ -1,4 +1,4 @@
-# Planted bugs for the damage of docs/testbed/load.md, for vigosim mutants --catalog. Each fails a file in scenarios/damage.
+# Planted bugs for the damage of docs/reference/load.md, for vigosim mutants --catalog. Each fails a file in scenarios/damage.
 damage:
   damaged-database-not-shown:
     bug: A database that was found damaged fails no check.

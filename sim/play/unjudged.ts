@@ -37,7 +37,7 @@ const afterHealUs = 300_000_000;
 /** The time in which what has waited for a full line takes effect. */
 const afterFullLineUs = 15_000_000;
 
-/** Whether a finding is about what has to hold under any number of disasters (docs/concepts/promises.md). */
+/** Whether a finding is about what has to hold under any number of disasters (docs/reference/promises.md). */
 export function survivesPileUps(oracle: string, concern: Concern | undefined): boolean {
   return (
     !oracleNames.has(oracle) ||

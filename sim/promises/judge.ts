@@ -1,5 +1,5 @@
 /**
- * A judge holds the product to one or more of the promises P1 to P11, R1 to R6 and O1 to O10 (docs/concepts/promises.md).
+ * A judge holds the product to one or more of the promises P1 to P11, R1 to R6 and O1 to O10 (docs/reference/promises.md).
  * It is written from the manual, and looks at bolts only as a user can: by answers, status, checks and check-ins. While the
  * scenario runs it only watches, so that it changes no event. It may ask questions of its own in the audit that follows.
  */

@@ -15,7 +15,7 @@ const share = perMillion.describe("How often.");
 const envoys = z.string().max(300).describe("Hostnames of agents, as a pattern.");
 const resource = z.string().max(512).describe("Its id, such as `file /etc/scenario`.");
 
-/** The place of a fault in the fault model (docs/concepts/promises.md). */
+/** The place of a fault in the fault model (docs/reference/promises.md). */
 export interface FaultTraits {
   /** What it disturbs. Null for nothing, or for only what the simpler fault does that it contains. */
   readonly scope: Scope | null;

@@ -1,4 +1,4 @@
-/** The settings and expected states of scenarios in which work takes time (docs/testbed/load.md). */
+/** The settings and expected states of scenarios in which work takes time (docs/reference/load.md). */
 import { z } from "zod";
 import { durationText, parsePercent } from "../../src/adapters/yaml/units.ts";
 import { micros } from "../../src/core/kernel/time.ts";

@@ -32,7 +32,7 @@ test("a question leads to its guide, a code to its row, and Back to the results"
     "split a bolt": "#operating/growing",
     "merge two bolts": "#operating/growing",
     "retire a bolt": "#operating/growing",
-    "my disk is full": "#operating/disks",
+    "my disk is full": "#incidents/disks",
     SOURCES_MISSING: "#reference/codes::sources_missing",
   })) {
     await page.locator("input").fill(question);

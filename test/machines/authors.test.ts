@@ -1,4 +1,4 @@
-/** Two servers, an agent and ssh-keygen, used as docs/policy/authors.md says. */
+/** Two servers, an agent and ssh-keygen, used as docs/reference/authors.md says. */
 import { execFileSync, spawn } from "node:child_process";
 import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -84,12 +84,12 @@ describe.skipIf(!canFollowGuides)("the guides", () => {
     await site.setUpServer("beta");
     await site.follow("operating/standby.md");
     await site.switchOff("alpha");
-    await site.follow("operating/dead-bolt.md", { part: "Fail over" });
+    await site.follow("incidents/dead-bolt.md", { part: "Fail over" });
     await site.switchOn("alpha");
-    await site.follow("operating/dead-bolt.md", { part: "Come back" });
+    await site.follow("incidents/dead-bolt.md", { part: "Come back" });
 
     await site.switchOff("alpha");
-    await site.follow("operating/dead-bolt.md", { part: "Fail over" });
+    await site.follow("incidents/dead-bolt.md", { part: "Fail over" });
     await site.setUpServer("alpha");
     await site.follow("operating/moving-envoys.md", { part: "A lost primary" });
   });

@@ -1,4 +1,4 @@
-/** The thefts of docs/operating/stolen.md and stolen-server.md, one after the other, against three real servers. */
+/** The thefts of docs/incidents/stolen.md and stolen-server.md, one after the other, against three real servers. */
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -7,7 +7,7 @@ import { tempFolder } from "../support/temp-folder.ts";
 import { git, lastRelease } from "./releases.ts";
 
 const top = join(import.meta.dirname, "..", "..");
-const page = readFileSync(join(top, "docs/testbed/library.md"), "utf8");
+const page = readFileSync(join(top, "docs/reference/library.md"), "utf8");
 const examples = examplesIn(page);
 
 /** The blocks of a page that begin with the name of a file. */

@@ -26,8 +26,8 @@ test.each([1, 2, 3, 4])("RL-4 the random scenario %i of two releases passes, and
 
 test("the example of the manual passes, and its order upgrades the agents", () => {
   const [, text = ""] =
-    /```yaml\n(.*?)```/su.exec(readFileSync(join(root, "docs", "testbed/real-servers.md"), "utf8")) ?? [];
-  const loaded = loadScenario(text, "testbed/real-servers.md");
+    /```yaml\n(.*?)```/su.exec(readFileSync(join(root, "docs", "reference/real-servers.md"), "utf8")) ?? [];
+  const loaded = loadScenario(text, "reference/real-servers.md");
   if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
   const { scenario } = loaded;
   const earlierIn = ({ run }: Verdict): boolean[] => run.world.envoys.map(({ build }) => build.release !== "current");

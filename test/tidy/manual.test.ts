@@ -49,8 +49,8 @@ test("TI-25 the pages of the npm package link only to files of that package", ()
 
 test("TI-25 the index links every page of the manual", () => {
   const index = "docs/README.md";
-  // Installed files name these, which only point to another page.
-  const pointers = ["docs/operating/monitoring.md", "docs/reference/alerts.md"];
+  // Released programs and files name these, which only point to another page.
+  const pointers = ["docs/operating/monitoring.md", "docs/reference/alerts.md", "docs/testbed/scenarios.md"];
   const linked = new Set([
     index,
     ...pointers,
@@ -60,9 +60,19 @@ test("TI-25 the index links every page of the manual", () => {
   expect(manual.filter((path) => !linked.has(path))).toEqual([]);
 });
 
+test("TI-25 each part of the index lists the pages of the folder that has its name", () => {
+  const [, ...parts] = textOf("docs/README.md").split(/^## /mu);
+  const strays = parts.flatMap((part) => {
+    const folder = `docs/${part.slice(0, part.indexOf("\n")).toLowerCase()}/`;
+    const entries = { path: "docs/README.md", text: part.match(/^[|-] .*/gmu)?.join("\n") ?? "" };
+    return linksOf(entries).filter(({ file }) => /^docs\/.+\/.+\.md$/u.test(file) && !file.startsWith(folder));
+  });
+  expect(strays).toEqual([]);
+});
+
 test("TI-27 the reference has the codes that the page on troubleshooting names, with the words of the catalog", () => {
   const reference = textOf("docs/reference/codes.md");
-  const named = textOf("docs/operating/troubleshooting.md").match(/`[A-Z]+(?:_[A-Z]+)+`/gu) ?? [];
+  const named = textOf("docs/incidents/troubleshooting.md").match(/`[A-Z]+(?:_[A-Z]+)+`/gu) ?? [];
   expect(named.filter((code) => !reference.includes(`| ${code} |`))).toEqual([]);
   expect(reference).toMatch(/`TOKEN_SPENT` \| 6 \| 409 \| no \| The invite was used.* vigocli spanner bolt invite/u);
 });

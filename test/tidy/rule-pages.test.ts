@@ -13,7 +13,7 @@ test("TI-17 TI-18 TI-24 hold in this tree", () => {
   expect(pages.length).toBeGreaterThan(0);
   expect(ruleFindings(pages, all)).toEqual([]);
   expect(testStyleFindings(all)).toEqual([]);
-  const [threats] = loadSources(["docs/concepts"], ["threats.md"]);
+  const [threats] = loadSources(["docs/reference"], ["threats.md"]);
   expect(threats && threatFindings(threats, all)).toEqual([]);
 });
 

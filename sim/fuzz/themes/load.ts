@@ -1,6 +1,6 @@
 /**
  * The theme `load` of random scenarios: work takes time, and bolts and agents get slow. A few dozen agents with high
- * costs load a bolt as thousands would. The costs stay within what the manual says a bolt can carry (docs/testbed/load.md).
+ * costs load a bolt as thousands would. The costs stay within what the manual says a bolt can carry (docs/reference/load.md).
  */
 import { connectMs } from "../../../src/core/agent/delays.ts";
 import { agentCount } from "../../scenario/bounds.ts";

@@ -1,5 +1,5 @@
 /**
- * The machines of a removed bolt that no other bolt has heard of wait for `envoys admit` (docs/operating/stolen-server.md). They are not
+ * The machines of a removed bolt that no other bolt has heard of wait for `envoys admit` (docs/incidents/stolen-server.md). They are not
  * served before that order, and they are after it.
  */
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";

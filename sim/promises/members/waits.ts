@@ -1,6 +1,6 @@
 /**
  * P2 for the machines that a bolt tells to wait. After a start it does so only for living peers, until they have answered,
- * and no longer than `stale_after` (docs/concepts/removals.md). Any other passing cause has to pass, and no machine is sent
+ * and no longer than `stale_after` (docs/reference/removals.md). Any other passing cause has to pass, and no machine is sent
  * away for long.
  */
 import type { Input } from "../../../src/core/bolt/machine.ts";

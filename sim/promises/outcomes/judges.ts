@@ -1,5 +1,5 @@
 /**
- * The judges of the outcomes O1 to O10 (docs/concepts/promises.md). Each holds the fleet to one sentence that an operator
+ * The judges of the outcomes O1 to O10 (docs/reference/promises.md). Each holds the fleet to one sentence that an operator
  * would say. It goes by what has happened in the simulated world, and knows nothing of how a bolt decides. So it also
  * objects where a rule is wrong, and the judge of that rule agrees with the product.
  */

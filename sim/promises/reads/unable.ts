@@ -1,4 +1,4 @@
-/** P4 for the warning of a publish that machines cannot do what it asks, from docs/policy/systems.md. */
+/** P4 for the warning of a publish that machines cannot do what it asks, from docs/reference/systems.md. */
 import { Malformed } from "../../../src/core/kernel/bytes.ts";
 import { decodePolicy } from "../../../src/core/policy/codec.ts";
 import { resourcesFor } from "../policy/catalog-twin.ts";

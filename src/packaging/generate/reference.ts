@@ -65,7 +65,7 @@ function scenariosPage(): string {
   const states = formsOf(always).map((form) => [code(`{${(form.required ?? []).join(", ")}}`), fields(form, [])]);
   const settings = settingsIn(schema).map(({ key, field }) => [code(key), about(field)]);
   return page("Scenario files", [
-    "See [Scenarios](../testbed/scenarios.md). Fields in brackets are optional. `vigosim list --all` names the scenarios that ship.",
+    "See [Scenarios](../simulator/scenarios.md). Fields in brackets are optional. `vigosim list --all` names the scenarios that ship.",
     "## Settings",
     table(["key", "means"], settings),
     "## Steps",
@@ -94,7 +94,7 @@ const codesLegend = [
 function codesPage(): string {
   const all = ["exit", "http", "retry"] as const;
   return page("Error codes", [
-    "Codes are stable; their sentences may change. [Troubleshooting](../operating/troubleshooting.md) starts from symptoms.",
+    "Codes are stable; their sentences may change. [Troubleshooting](../incidents/troubleshooting.md) starts from symptoms.",
     codesLegend,
     "A server of another release may send a code that is not listed. Such a code exits with 2 if it ends in " +
       "`_INVALID` (status 400), `_UNKNOWN` (404) or `_AMBIGUOUS` (409), and otherwise with 1 (409).",

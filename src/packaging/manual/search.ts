@@ -20,7 +20,7 @@ export interface Passage {
 }
 
 /** All other parts are guides, with the weight 1. */
-const partWeights: Readonly<Record<string, number>> = { Reference: 0.55, Contributors: 0.3, "": 0.15 };
+const partWeights: Readonly<Record<string, number>> = { Reference: 0.55, Contributing: 0.3, "": 0.15 };
 /** A high `k` lets the repeated words of headings count, and without `d` a long text gains nothing by stray words. */
 const bm25 = { k: 3, b: 0.6, d: 0 };
 const resultsMax = 30;

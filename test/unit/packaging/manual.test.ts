@@ -40,7 +40,7 @@ test("pages follow the index, linked examples come last, and markup in a text st
 
 test("a guide outranks the same text elsewhere, for a question, an unfinished word and a mistyped one", () => {
   const same = { heading: "", name: "", questions: "", text: "Renewing the certificates of a bolt" };
-  const parts = ["Operating", "Reference", "Contributors"];
+  const parts = ["Operating", "Reference", "Contributing"];
   const search = new Search(parts.toReversed().map((part) => ({ ...same, id: part, title: part, part })));
   for (const query of ["How do I renew my expired certificate?", "cert", "certifcate", "servers"])
     expect(

@@ -65,6 +65,6 @@ test("a wrong catalog is told by the resources that differ", () => {
 test("the manual has every oracle with its name, and every promise has a name", () => {
   const listed = readFileSync("docs/reference/simulator.md", "utf8").matchAll(/\b([IPRO]\d+)\*? (?:\| )?`([a-z-]+)`/gu);
   expect(Array.from(listed, ([, id, name]) => [id, name])).toEqual([...oracleNames]);
-  const promises = readFileSync("docs/concepts/promises.md", "utf8").match(/(?<=^\| )[PRO]\d+/gmu);
+  const promises = readFileSync("docs/reference/promises.md", "utf8").match(/(?<=^\| )[PRO]\d+/gmu);
   expect(new Set(promises)).toEqual(new Set([...oracleNames.keys()].filter((id) => !id.startsWith("I"))));
 });

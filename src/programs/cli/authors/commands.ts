@@ -1,5 +1,5 @@
 /**
- * The commands of `vigocli authors`, which manage the people who sign the policy (docs/policy/authors.md). The code that signs
+ * The commands of `vigocli authors`, which manage the people who sign the policy (docs/reference/authors.md). The code that signs
  * is imported only when one of them runs, so that other commands start sooner.
  */
 import type { Command } from "commander";

@@ -27,7 +27,7 @@ test("the examples are a valid policy once they have the admin's key, and not be
 
 test.each(["time", "node_exporter"])("the manual shows the crate %s as it is", (name) => {
   const crate = readFileSync(join(docs, `examples/configcrates/${name}.vgo`), "utf8");
-  expect(readFileSync(join(docs, "policy/examples.md"), "utf8")).toContain(crate);
+  expect(readFileSync(join(docs, "reference/examples.md"), "utf8")).toContain(crate);
 });
 
 test("one example can be tried without the values that another needs", () => {
