@@ -4,6 +4,7 @@ import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { sharedBrowser } from "../support/browser.ts";
+import { PageAdmin } from "../support/page-admin.ts";
 import { cli, programs } from "../support/run-program.ts";
 import { metricOf } from "../support/trial-agent.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
@@ -27,6 +28,11 @@ async function openBolts(
   return { page, asked };
 }
 
+function hide(page: Page, isHidden: boolean): Promise<void> {
+  return page.evaluate(`Object.defineProperty(document, "hidden", { value: ${isHidden}, configurable: true });
+    document.dispatchEvent(new Event("visibilitychange"));`);
+}
+
 test("a page follows its questions over one socket, and over none while it is hidden", async () => {
   const sockets: { heard: number; isClosed: boolean }[] = [];
   const { page, asked } = await openBolts((opened) => {
@@ -43,15 +49,34 @@ test("a page follows its questions over one socket, and over none while it is hi
   const askedBefore = asked.length;
   await expect.poll(() => metricOf(server("east"), "vigo_web_pages")).toBe(1);
   const isOpen = (): boolean => sockets.at(-1)?.isClosed === false;
-  const hide = (isHidden: boolean): Promise<void> =>
-    page.evaluate(`Object.defineProperty(document, "hidden", { value: ${isHidden}, configurable: true });
-      document.dispatchEvent(new Event("visibilitychange"));`);
-  await hide(true);
+  await hide(page, true);
   await expect.poll(isOpen).toBe(false);
-  await hide(false);
+  await hide(page, false);
   await expect.poll(() => [sockets.length, isOpen()]).toEqual([count + 1, true]);
   await expect.poll(() => sockets.at(-1)?.heard).toBeGreaterThan(0);
   expect(asked).toHaveLength(askedBefore);
+});
+
+test("a page that signs in again opens no socket with the session that ends", async () => {
+  const east = server("east");
+  const admin = await PageAdmin.signIn(await browser.open(), east, "ann", "owner");
+  const { page } = admin;
+  await east.ask("auth-token-create", { name: "carol", role: "viewer" });
+  await admin.visit("/access");
+  await admin.begin("Revoke", {}, "carol");
+  const events: string[] = [];
+  await page.route("**/web/session", async (route) => {
+    if (route.request().method() !== "POST") return route.continue();
+    await hide(page, true);
+    page.on("websocket", () => events.push("socket"));
+    await hide(page, false);
+    await metricOf(east, "vigo_web_pages");
+    events.push("sign-in");
+    return route.continue();
+  });
+  await admin.confirm("carol is revoked", "carol");
+  await expect.poll(() => events.slice(0, 2)).toEqual(["sign-in", "socket"]);
+  await page.close();
 });
 
 test("a page that asks for the last hour follows few questions, although its hour goes on", async () => {

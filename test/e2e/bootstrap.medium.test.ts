@@ -7,8 +7,8 @@ import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli, type Ended } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
-import { TrialFleet } from "../support/trial-fleet.ts";
-import { freePort } from "../../src/programs/trial/trial.ts";
+import { sharedFleet, TrialFleet } from "../support/trial-fleet.ts";
+import { freePort, type TrialServer } from "../../src/programs/trial/trial.ts";
 
 function sh(script: string, cwd: string): Promise<Ended> {
   return new Promise((resolve) => {
@@ -18,38 +18,48 @@ function sh(script: string, cwd: string): Promise<Ended> {
   });
 }
 
-test("AM-11 the script installs the agent, enrolls the machine, and again changes nothing", async () => {
-  const fleet = await TrialFleet.founded({ names: ["east"], interval: "1s", multicast: "off", checkin: "1s" });
-  onTestFinished(() => fleet.end());
-  const east = fleet.server("east");
-  const folder = tempFolder();
-  const agent = new TrialAgent("web1.east.example.com", join(folder, "root"));
-  const prefix = join(agent.root, "opt", "vigo");
-  const pin = Buffer.from(east.pin(), "hex").toString("base64");
-  const wrong = Buffer.alloc(32, 7).toString("base64");
-  const fetch = (key: string): string => `curl -fsSk --pinnedpubkey 'sha256//${key}' ${east.url}/bootstrap`;
-  expect((await sh(`${fetch(wrong)} > wrong.sh`, folder)).code).toBe(90);
-  expect(await sh(`${fetch(pin)} > bootstrap.sh`, folder)).toMatchObject({ code: 0 });
+const order = { names: ["east"], interval: "1s", multicast: "off", checkin: "1s" } as const;
+const server = sharedFleet(order);
 
+const saying = (code: number, text: string): object => ({ code, err: expect.stringContaining(text) as string });
+const refusal = (code: string): object => ({ ...saying(6, code), out: "" });
+const fetchBy = ({ url }: TrialServer, pin: Buffer): string =>
+  `curl -fsSk --pinnedpubkey 'sha256//${pin.toString("base64")}' ${url}/bootstrap`;
+
+/** A machine that has fetched the script, and has a token for its name in token.txt. */
+async function machine(name: string, east = server("east")) {
+  const folder = tempFolder();
+  const agent = new TrialAgent(`${name}.east.example.com`, join(folder, "root"));
+  expect(await sh(`${fetchBy(east, Buffer.from(east.pin(), "hex"))} > bootstrap.sh`, folder)).toMatchObject({
+    code: 0,
+  });
+  writeFileSync(join(folder, "token.txt"), await tokenOf(east, agent.hostname));
   const run = (more: string): Promise<Ended> =>
     sh(`sh bootstrap.sh --root '${agent.root}' --hostname ${agent.hostname} ${more}`, folder);
-  expect(await run("--tokens x")).toMatchObject({ code: 2, err: expect.stringContaining("unknown option") as string });
+  return { folder, agent, run, prefix: join(agent.root, "opt", "vigo") };
+}
+
+test("AM-11 the script is fetched only under the server's pin, and without a token it enrolls nothing", async () => {
+  const { folder, agent, run } = await machine("bare");
+  expect((await sh(`${fetchBy(server("east"), Buffer.alloc(32, 7))} > wrong.sh`, folder)).code).toBe(90);
+  expect(await run("--tokens x")).toMatchObject(saying(2, "unknown option"));
   writeFileSync(join(folder, "empty.txt"), "");
   for (const options of ["--token ''", "--token-file ''", "--token-file empty.txt", "--new-key"])
     expect(await run(`--hostname '' ${options}`), options).toMatchObject({ code: 2 });
   expect(await run("--hostname ''")).toMatchObject({ code: 0, out: expect.stringContaining("not enrolled") as string });
   expect(agent.status().envoy).toBeNull();
-  writeFileSync(join(folder, "token.txt"), await tokenOf(east, agent.hostname));
+});
+
+test("AM-11 the script installs the agent, enrolls the machine, and again changes nothing", async () => {
+  const { folder, agent, run, prefix } = await machine("web1");
   const inPath = join(agent.root, "usr", "local", "bin");
   mkdirSync(inPath, { recursive: true });
   const installed = await run("--token-file token.txt");
-  expect(installed).toMatchObject({ code: 0, err: expect.any(String) as string });
-  expect(installed.out).toContain("is enrolled at");
+  expect(installed).toMatchObject({ code: 0, out: expect.stringContaining("is enrolled at") as string });
   expect(`${installed.out}${installed.err}`.match(/Next: /gu)).toHaveLength(1);
   const [release = ""] = readdirSync(join(prefix, "releases"));
   expect(readlinkSync(join(prefix, "current"))).toBe(`releases/${release}`);
-  const once = await sh(`'${join(inPath, "vigo")}' run --once --root '${agent.root}'`, folder);
-  expect(once.code).toBe(0);
+  expect(await sh(`'${join(inPath, "vigo")}' run --once --root '${agent.root}'`, folder)).toMatchObject({ code: 0 });
   const before = agent.status();
   // What is there already is not replaced.
   rmSync(join(inPath, "vigo"));
@@ -58,11 +68,13 @@ test("AM-11 the script installs the agent, enrolls the machine, and again change
   expect(again).toMatchObject({ code: 0, out: expect.stringContaining("enrolled already") as string });
   expect(agent.status()).toEqual(before);
   expect(readFileSync(join(inPath, "vigo"), "utf8")).toBe("another program");
-
   expect(await run("--token-file deleted.txt")).toMatchObject({ code: 0 });
+});
 
-  // As on a copy of its disk.
-  const refusal = (code: string): object => ({ code: 6, out: "", err: expect.stringContaining(code) as string });
+test("AM-11 the copy of an enrolled machine gets another name only with a new key", async () => {
+  const east = server("east");
+  const { agent, run } = await machine("image");
+  expect(await run("--token-file token.txt")).toMatchObject({ code: 0 });
   const renamed = `--token ${await tokenOf(east, "*.east.example.com")} --hostname web2.east.example.com`;
   const group = `--token ${await tokenOf(east, "{id}.east.example.com")} --hostname ''`;
   for (const asked of [renamed, group, "--token-file deleted.txt --hostname web2"])
@@ -72,23 +84,29 @@ test("AM-11 the script installs the agent, enrolls the machine, and again change
   expect(await run(`${group} --new-key`)).toMatchObject({ code: 0 });
   expect(agent.status().isEphemeral).toBe(true);
   expect(await run("--token-file deleted.txt --hostname ''")).toMatchObject({ code: 0 });
+});
 
-  // The line comes from this server, and the machine cannot reach its port for agents.
+test("AM-11 an enrolled machine is told if it cannot reach the server's port for agents", async () => {
+  const fleet = await TrialFleet.founded(order);
+  onTestFinished(() => fleet.end());
+  const east = fleet.server("east");
+  const { run } = await machine("web1", east);
+  expect(await run("--token-file token.txt")).toMatchObject({ code: 0 });
   await east.end();
   const moved = readFileSync(east.configFile, "utf8").replace(`:${east.grpcPort}`, `:${await freePort()}`);
   writeFileSync(east.configFile, moved);
   await fleet.start();
-  const unconfirmed = await run("--token-file deleted.txt --hostname ''");
-  expect(unconfirmed).toMatchObject({ code: 0, err: expect.stringContaining("no bolt has confirmed") as string });
+  expect(await run("--token-file deleted.txt")).toMatchObject(saying(0, "no bolt has confirmed"));
+});
 
+test("AM-11 nothing is installed over a server, or from another package than the announced one", async () => {
+  const { folder, run, prefix } = await machine("wary");
+  mkdirSync(prefix, { recursive: true });
   writeFileSync(join(prefix, "package.json"), "{}");
-  expect(await run("--token x")).toMatchObject({ code: 2, err: expect.stringContaining("a server is") as string });
-
-  // A package that is not the announced one is not installed.
+  expect(await run("--token x")).toMatchObject(saying(2, "a server is"));
   rmSync(prefix, { recursive: true });
   await sh(`sed -i "s/^sha256='[0-9a-f]*/sha256='${"0".repeat(64)}/" bootstrap.sh`, folder);
-  const other = await run("--token x");
-  expect(other).toMatchObject({ code: 1, err: expect.stringContaining("not the one announced") as string });
+  expect(await run("--token x")).toMatchObject(saying(1, "not the one announced"));
   expect(existsSync(join(prefix, "current"))).toBe(false);
   expect(readdirSync(join(prefix, "releases"))).toEqual([]);
 });

@@ -9,7 +9,7 @@ import { faultsOf, type OpenPage } from "./browser.ts";
 export class PageAdmin {
   readonly page: Page;
   readonly form: Locator;
-  readonly #troubles: readonly string[];
+  readonly #troubles: string[];
   readonly #url: string;
   #token = "";
   #signedInMs = 0;
@@ -87,9 +87,9 @@ export class PageAdmin {
     await this.close();
   }
 
-  /** Nothing that axe-core or the browser complains of, and nothing beside the screen. */
+  /** Nothing that axe-core or the browser has complained of since the last call, and nothing beside the screen. */
   async expectSound(): Promise<void> {
     const isWider = await this.page.evaluate<boolean>("document.documentElement.scrollWidth > innerWidth");
-    expect.soft([await faultsOf(this.page), this.#troubles, isWider]).toEqual([[], [], false]);
+    expect.soft([await faultsOf(this.page), this.#troubles.splice(0), isWider]).toEqual([[], [], false]);
   }
 }

@@ -44,6 +44,7 @@ export class Feed {
   #state: "opening" | "open" | "closed" = "closed";
   #socket: WebSocket | null = null;
   #isNew = true;
+  #isSigningIn = false;
   #nextId = 1;
   #failures = 0;
   #retryTimer = 0;
@@ -77,7 +78,27 @@ export class Feed {
     this.#isNew = false;
   }
 
+  /**
+   * Runs a sign-in of a page that has a session. That ends the old session before the new cookie arrives, and a handshake
+   * in between would be refused. So one that is under way ends first, and no other begins meanwhile.
+   */
+  async duringSignIn(signIn: () => Promise<void>): Promise<void> {
+    this.#isSigningIn = true;
+    try {
+      const socket = this.#socket;
+      if (socket?.readyState === WebSocket.CONNECTING)
+        await new Promise((resolve) => ["open", "close"].forEach((type) => socket.addEventListener(type, resolve)));
+      await signIn();
+    } finally {
+      this.#isSigningIn = false;
+    }
+  }
+
   #connect(): void {
+    if (this.#isSigningIn) {
+      this.#retryTimer = window.setTimeout(() => this.#connect(), firstAnswersMs);
+      return;
+    }
     const socket = new WebSocket(`wss://${location.host}/api/v1/web/live`);
     this.#socket = socket;
     this.#listen(openingMs);

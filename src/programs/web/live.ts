@@ -39,7 +39,7 @@ const drawingMs = 200;
 export const now = signal(performance.now());
 setInterval(() => (now.value = performance.now()), 1_000);
 
-const feed = new Feed();
+export const feed = new Feed();
 
 /** A live answer to `question`. With `pauseMs` it is always polled, at that interval, and never uses the socket. */
 export function live<Value>(question: () => Promise<Value>, pauseMs: number | null = null): Live<Value> {

@@ -11,7 +11,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import type { PageOrder } from "../../admin-api/web/page-orders.ts";
 import type { VerbAnswer, VerbInput } from "../../admin-api/verbs.ts";
 import { post, RefusedByServer, signIn } from "../ask.ts";
-import { askAllAgain, pause } from "../live.ts";
+import { feed, askAllAgain, pause } from "../live.ts";
 
 /** Gives the value of the field with this name. */
 export type Values = (name: string) => string;
@@ -140,7 +140,7 @@ export function useSending<Verb extends PageOrder>(
     setStage({ is: "sending" });
     const [, code] = proof.split("/sign-in#");
     try {
-      if (proof !== "") await signIn(code === undefined ? { token: proof } : { code });
+      if (proof !== "") await feed.duringSignIn(() => signIn(code === undefined ? { token: proof } : { code }));
     } catch (caught) {
       return setStage({ is: "editing", failure: failureOf(caught), wantsSignIn: true });
     }
