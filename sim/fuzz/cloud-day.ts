@@ -17,7 +17,7 @@ type CloudTopic = Exclude<QuietTopic, "days">;
 
 /** In what percentage of its seeds each topic has these. */
 const chances = {
-  cloud: { oldBootFailure: 12, bootHarm: 30, growth: 0, fullTokens: 15 },
+  cloud: { oldBootFailure: 12, bootHarm: 30, growth: 35, fullTokens: 15 },
   scaling: { oldBootFailure: 40, bootHarm: 85, growth: 100, fullTokens: 50 },
 } as const satisfies Record<CloudTopic, object>;
 
@@ -35,18 +35,20 @@ export function cloudDay(about: CloudTopic, seed: number, beginMs: number): Retu
   const permanent = at(10_000, { do: "enrol", on: bolts, envoys: random.between(1, 2), hostname });
   const firstBootFails = { does: "fails", first_boot: true, resource: "cron backup", contains: "backup" } as const;
   const failsOver = bolts.length > 1 && random.percent(40);
+  const baseFails = random.percent(chance.oldBootFailure);
   const events = [
-    at(8_000, {
-      ...version(day, 0, 0),
-      on: "b1",
-      ...(random.percent(chance.oldBootFailure) && { harm: firstBootFails }),
-    }),
+    at(8_000, { ...version(day, 0, 0), on: "b1", ...(baseFails && { harm: firstBootFails }) }),
     ...(random.percent(30) ? [permanent] : []),
     ...publishes(day, chance.bootHarm),
     ...(random.percent(20) ? noise(day, ["cron backup", "health site"]) : []),
     ...(!failsOver && random.percent(40) ? maintenance(day) : []),
   ];
-  const traits = { lifetimeS, grows: random.percent(chance.growth), isNearlyFull: random.percent(chance.fullTokens) };
+  const traits = {
+    lifetimeS,
+    grows: random.percent(chance.growth),
+    isNearlyFull: random.percent(chance.fullTokens),
+    keepsFailing: baseFails,
+  };
   const diesMs = random.between(beginMs - 20_000, beginMs + rolloutMs / 2);
   const groups = [
     ...events.map((event): EventGroup => [event]),

@@ -69,7 +69,7 @@ const weights: readonly (readonly [theme: Theme, usually: number, inAll: number]
 
 /** Add a new theme here. These have random numbers of their own, so the seeds that lack them stay as they are. */
 const laterWeights: typeof weights = [
-  [cloudTheme, 8, 25],
+  [cloudTheme, 10, 25],
   [regionsTheme, 6, 20],
   [restTheme, 10, 30],
   [sickTheme, 30, 40],

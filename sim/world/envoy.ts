@@ -324,6 +324,11 @@ export class SimEnvoy implements AgentPorts {
     return { saved, work, unfinished, interval, spreadMs, authors, build, holdFiles };
   }
 
+  /** Whether its stream is open to the present process of this server. */
+  isServedBy(server: SimProcess): boolean {
+    return this.servedBy !== null && this.servedBy === server.bolt();
+  }
+
   /** Replaces the disk while the agent is down. The last served placement is forgotten, as the disk may be older. */
   restore(disk: AgentDisk): void {
     this.servedPlacement = null;
@@ -457,7 +462,7 @@ export class SimEnvoy implements AgentPorts {
       isOver = true;
       done(isDelivered);
     };
-    const isOpen = this.servedBy !== null && this.servedBy === from.bolt();
+    const isOpen = this.isServedBy(from);
     loop.schedule(loop.nowUs + (isOpen ? timeout : 1), events.envoy, from.index, this.site, () => end(false));
     if (!isOpen || way === null) return;
     const life = this.#life;
@@ -811,7 +816,7 @@ export class SimEnvoy implements AgentPorts {
     const { port } = target;
     if (port === null) return this.#hand(target, arrival, open);
     const isOnStream = travelsOnStream(open.request);
-    const hasStream = this.#connectedTo === port || (this.servedBy !== null && this.servedBy === target.bolt());
+    const hasStream = this.#connectedTo === port || this.isServedBy(target);
     if (isOnStream && hasStream) return this.#hand(target, arrival, open);
     open.onLine?.deadline.allow(1_000 * open.handshakeMs + timeout);
     port.connect(this.#context.habits.backoff === false ? connectMs : open.handshakeMs, (isOpen) => {

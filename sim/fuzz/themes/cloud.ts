@@ -12,10 +12,12 @@ interface CloudGroup {
   readonly size: number;
   /** The mean lifetime of its machines; Infinity if they never go by themselves. */
   readonly lifetimeS: number;
-  /** Whether it grows by a few machines at a time, all through the period. */
+  /** Whether it grows by a few machines at a time, most often while the first rollout is under way. */
   readonly grows?: boolean;
   /** Whether its token has hardly more places than it has living machines, so that dead ones have to give way. */
   readonly isNearlyFull?: boolean;
+  /** Whether the cloud keeps machines whose runs fail. It would else end all of a group whose base fails. */
+  readonly keepsFailing?: boolean;
 }
 
 /**
@@ -24,7 +26,7 @@ interface CloudGroup {
  */
 export function tended(period: Period, group: CloudGroup, resources: readonly string[]): EventGroup[] {
   const { random, bolts, beginMs, endMs } = period;
-  const { role, size, lifetimeS, grows = false, isNearlyFull = false } = group;
+  const { role, size, lifetimeS, grows = false, isNearlyFull = false, keepsFailing = false } = group;
   const hostnames = `${role}-{id}.cloud.${random.pick(bolts)}.example.com`;
   const uses = isNearlyFull ? size + random.between(1, 4) : 500;
   const launch = [
@@ -38,7 +40,7 @@ export function tended(period: Period, group: CloudGroup, resources: readonly st
       boot: random.pick(["2s", "5s", "20s"]),
       ...(lifetimeS < Infinity && { lifetime: `${lifetimeS}s` }),
       ...(lifetimeS < Infinity && random.percent(50) && { killed: `${random.pick([20, 100])}%/${lifetimeS}s` }),
-      ...(random.percent(40) && { unhealthy: random.pick(["4s", "15s", "1m"]) }),
+      ...(!keepsFailing && random.percent(40) && { unhealthy: random.pick(["4s", "15s", "1m"]) }),
     }),
   ];
   const resize = (to: number, overMs: number): EventGroup => {
@@ -46,9 +48,10 @@ export function tended(period: Period, group: CloudGroup, resources: readonly st
     const until = momentText(Math.min(atMs + overMs, endMs));
     return [at(atMs, { fault: "cloud-resize", enrollment_token: role, size: to, until })];
   };
-  const steps = Array.from({ length: 3 }, (_, step) => {
-    const atMs = beginMs + Math.round(((endMs - beginMs) * (step + 1.5)) / 7) + random.between(0, 15_000);
-    return [at(atMs, { fault: "cloud-resize", enrollment_token: role, size: size + 3 * (step + 1) })];
+  const steps = [18_000, 30_000, 45_000, 90_000].flatMap((afterMs, step) => {
+    const atMs = beginMs + afterMs + random.between(0, 10_000);
+    const grown = at(atMs, { fault: "cloud-resize", enrollment_token: role, size: size + 2 * (step + 1) });
+    return atMs < endMs ? [[grown]] : [];
   });
   const growth = random.percent(55) ? [resize(size + random.between(1, 4), random.pick([1_000, 60_000]))] : [];
   return [
@@ -80,7 +83,7 @@ const version: Pick<Publish, "do" | "lines"> = {
 /** A harmful version is reverted in the end, as it would go on ending machines after the faults are over. */
 function published(context: GeneratorContext): EventGroup {
   const { random, actors, world, nowMs, faultsEndMs } = context;
-  const waves = [random.percent(60) ? { match: ["app-*"] } : { canaries: 1 }, "rest" as const];
+  const waves = [random.percent(70) ? { match: ["app-*"] } : { canaries: 1 }, "rest" as const];
   const says = `in the cloud at ${momentText(nowMs)}`;
   const publish = {
     ...version,
@@ -101,6 +104,7 @@ export const cloudTheme: Theme = (context) => {
     role: "app",
     size: random.between(1, 4),
     lifetimeS: random.pick([Infinity, 120, 400]),
+    grows: random.percent(60),
     isNearlyFull: random.percent(30),
   };
   const base = at(24_000, { ...version, on: actors.anchor.name, says: "before the cloud" });

@@ -65,9 +65,7 @@ export function badVersions(scene: Scene): Judge {
       kind === "fails" && harm.isOfFirstBoot && !harm.drawRun && (publishedUs.get(harm) ?? 0) >= candidate.sinceUs;
     const broken = world.envoys.filter(
       (envoy) =>
-        envoy.isEphemeral &&
-        envoy.servedBy === server.bolt() &&
-        harmsOf(envoy, candidate, 10 * checkin).some(isOfFirstBoot),
+        envoy.isEphemeral && envoy.isServedBy(server) && harmsOf(envoy, candidate, 10 * checkin).some(isOfFirstBoot),
     );
     if (broken.length === 0) return;
     const free = broken.filter((envoy) => envoy.isHealthy() && envoy.authors === null && !envoy.wasPausedLately());

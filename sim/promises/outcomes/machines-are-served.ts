@@ -5,7 +5,6 @@
  * O9: by another bolt, once its own is down and has been declared dead or replaced by its standby.
  * O10: by some bolt while all run, whatever operators move, drain or switch over.
  */
-import type { Bolt } from "../../../src/core/bolt/bolt.ts";
 import type { Span } from "../../world/calm.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -19,9 +18,10 @@ const estranging = /^(?:move|new-tls-key|certificate-ends|take-address|swap-addr
 
 export function machinesAreServed(scene: Scene): Judge {
   const { world, history } = scene;
-  /** Since when each machine has run without trouble of its own, and the process that has last served it. */
+  /** Since when each machine has run without trouble of its own. */
   const steady = new Map<SimEnvoy, { readonly life: number; readonly sinceUs: number }>();
-  const servers = new Map<SimEnvoy, Bolt>();
+  /** The process that has last served each. */
+  const servers = new Map<SimEnvoy, { readonly by: SimProcess; readonly epoch: number }>();
   /** Those that were last told that they are not to be served. Other judges see that this is true. */
   const refused = new Set<SimEnvoy>();
 
@@ -48,22 +48,24 @@ export function machinesAreServed(scene: Scene): Judge {
     if (!scene.judges("any: a machine is not served", isKnown && isWhole && world.calm.isClear(span, "links"))) return;
     const fail = (promise: "O8" | "O9" | "O10", when: string): void =>
       scene.fail(promise, owner, `has a machine that nobody serves ${when}; ${envoy.hostname}`);
+    const { by, epoch } = servers.get(envoy) ?? {};
     if (!world.calm.had("outage", span)) fail("O10", "although all servers run");
-    else if (owner.isServing() && servers.get(envoy) === owner.bolt()) fail("O8", "while another server is down");
+    else if (owner.isServing() && by === owner && epoch === owner.epoch()) fail("O8", "while another server is down");
     else if (!owner.isUp() && isTakenOver(envoy, owner, span)) fail("O9", "after it was taken over");
   };
 
   return {
-    onBoltReply: (envoy, _by, _request, { type }) => {
+    onBoltReply: (envoy, by, _request, { type }) => {
       if (type === "refused") refused.add(envoy);
-      else if (refused.size > 0 && (type === "same" || type === "policy")) refused.delete(envoy);
+      if (type !== "same" && type !== "policy") return;
+      refused.delete(envoy);
+      servers.set(envoy, { by, epoch: by.epoch() });
     },
     check: () => {
       const { nowUs } = world.loop;
       const longestUs = Math.max(...world.processes.map(({ config }) => config.checkinUs));
       const span = { fromUs: nowUs - 2 * longestUs - 60_000_000, toUs: nowUs };
       for (const envoy of world.envoys.slice(0, followedMax)) {
-        if (envoy.servedBy !== null) servers.set(envoy, envoy.servedBy);
         if (!envoy.isHealthy() || envoy.lostAnswerType !== null || steady.get(envoy)?.life !== envoy.life())
           steady.set(envoy, { life: envoy.life(), sinceUs: nowUs });
         const sinceUs = Math.max(steady.get(envoy)?.sinceUs ?? nowUs, 1_000 * (envoy.servedMs ?? Infinity));

@@ -12,10 +12,11 @@ export function newcomersGetAPolicy(scene: Scene): Judge {
   const hasExample = (envoy: SimEnvoy, by: SimProcess, sinceUs: number): boolean => {
     const { rollout } = by.status() ?? {};
     const settled = rollout === undefined ? Infinity : rollout.lacksBase === true ? 0 : (rollout.base ?? 0);
-    return world.envoys.some(({ enrollment, work, servedBy, servedMs, authors }) => {
-      const isAlike = enrollment.token === envoy.enrollment.token && authors === null;
-      const isCurrent = servedBy === by.bolt() && 1_000 * (servedMs ?? 0) > sinceUs + by.config.checkinUs;
-      return isAlike && isCurrent && work?.policy?.catalog != null && work.policy.version <= settled;
+    return world.envoys.some((one) => {
+      const { catalog = null, version = Infinity } = one.work?.policy ?? {};
+      const isAlike = one.enrollment.token === envoy.enrollment.token && one.authors === null;
+      const isCurrent = one.isServedBy(by) && 1_000 * (one.servedMs ?? 0) > sinceUs + by.config.checkinUs;
+      return isAlike && isCurrent && catalog !== null && version <= settled;
     });
   };
 

@@ -37,9 +37,11 @@ function judgeState({ scene }: Evidence, machine: LoggedMachine, stay: Stay, sin
   // A primary takes what it has lost back from its standby.
   const last = acknowledged.findLast(({ server }) => server === stay.server)?.run;
   const held = stay.server.config.peers === undefined ? [taken] : [taken ?? earlier, last];
+  // The agent counts it as a change of that very run if it has taken a version back.
+  const isQuiet = ({ counts, startedMs }: typeof real): boolean => counts.changed === 0 || startedMs === real.startedMs;
   const isTrue = (shown: typeof taken): boolean =>
     shown?.refusedPolicy !== undefined ||
-    (shown?.fingerprint === real.fingerprint && statusBy(shown) === statusBy(real) && shown.counts.changed === 0);
+    (shown?.fingerprint === real.fingerprint && statusBy(shown) === statusBy(real) && isQuiet(shown));
   if (held.some(isTrue)) return;
   // The bolt may have stored a run of the former bolt, and died before it said so.
   const stored = stay.server.disk.saved().health.find(({ envoy }) => envoy === machine.agent.id)?.health;

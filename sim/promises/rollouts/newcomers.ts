@@ -22,8 +22,11 @@ export function newcomersJudge(scene: Scene): RolloutJudge {
       if (brief === undefined || bornUs < rollout.startedUs) return;
       if (rollout.changes(course) !== true || course.isConfused || rollout.canaries.includes(hostname)) return;
       if (rollout.isFirstBoot(course) || rollout.substitutes.has(hostname)) return;
+      // A machine that signs off for a reboot is forgotten, and comes back as one that no bolt has seen enroll.
       const hasStayed =
-        firstPlacement?.owner === server.id && firstPlacement.generation === envoy.placement()?.generation;
+        firstPlacement?.owner === server.id &&
+        firstPlacement.generation === envoy.placement()?.generation &&
+        envoy.departures.forgottenUs() < bornUs;
       const isSeen = bornUs > (shown.get(server)?.sinceUs ?? Infinity) + sortedUs;
       const isDue = hasStayed && isSeen && !isBefore030(server.build.release);
       if (scene.judges("R1 a newcomer goes with the last wave", isDue) && brief.wave < rollout.lastWave)

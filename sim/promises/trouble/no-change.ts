@@ -265,7 +265,7 @@ function wordOf(answer: AdminAnswer): string {
 
 /** The fields that only one of the two answers fills, or that tell of the carrying out. */
 const outcomeFields =
-  /(?:^|\.)(?:dryRun|endpoints|notAsked|unheard|preview|invite\.state|rollout-ordered\.rollout|pause-ordered\.(?:pauses|left)\.\d+\.(?:id|untilMs|state)|published\.pauses|report\.(?:stragglers|counts|envoys\.\d+))$/u;
+  /(?:^|\.)(?:dryRun|endpoints|notAsked|unheard|preview|token-created\.terms|invite\.state|rollout-ordered\.rollout|pause-ordered\.(?:pauses|left)\.\d+\.(?:id|untilMs|state)|published\.pauses|report\.(?:stragglers|counts|envoys\.\d+))$/u;
 
 /** The path of the first field that differs. A dry run has null for what does not exist yet, such as a row. */
 function differingField(dry: unknown, real: unknown, path: string): string | null {

@@ -7,18 +7,7 @@
  *   a round (round.ts) --> the wave is closed --reports.ts--> all bolts --gate.ts--> the next wave is open
  *                      --> a halt, a lapse or the finish (acts.ts)
  *
- * Words of this folder, beside those of the glossary:
- *   watch      what a bolt keeps of a machine that has the candidate (watch-state.ts)
- *   waiter     a machine that the candidate changes, and that has yet to get it
- *   scene      the room together with the rollout under way, its orders and the bolt's world (rollout.ts)
- *   suspect    a machine whose failure or silence may be noise, and counts only against a budget
- *   trouble    a failure or silence that counts against the tolerance, and beyond that halts the rollout
- *   hurt       a machine that has halted a candidate, and so gets the next one first (hurt.ts)
- *   harmed     a machine that a catalog has damaged although no run failed, as when its service keeps dying
- *   exempt     a machine that was failing before in unknown resources, so that its failures say nothing
- *   role       the ephemeral machines of one token pattern; a role earns excused losses by its bakes (losses.ts)
- *   act        a halt, resume, skip or finish, as it is recorded in the roster (acts.ts)
- *
+ * The words of this folder, such as watch, waiter and suspect, are explained at the top of those rules.
  * This file routes requests, events and outcomes, and follows the served version from one rollout to the next.
  */
 import type {
