@@ -1,16 +1,11 @@
-/** Every scenario that ships. */
-import { readdirSync } from "node:fs";
-import { join } from "node:path";
+/** Every scenario that ships, but the largest. */
 import { expect, test } from "vitest";
+import { runsOf, vigosim } from "../support/run-vigosim.ts";
+import { expectPassed, usualScenarios } from "../support/shipped-scenarios.ts";
 import { longTest } from "../support/timeouts.ts";
-import { root, runsOf, vigosim } from "../support/run-vigosim.ts";
 
-/** Every eighth scenario: all would take minutes more, and find what differs between engines no sooner. */
-function everyEighthScenario(): string[] {
-  const files = readdirSync(join(root, "scenarios"), { recursive: true, encoding: "utf8" });
-  const paths = files.filter((name) => name.endsWith(".yaml") && !name.endsWith("half-a-million-envoys.yaml"));
-  return paths.sort().flatMap((name, at) => (at % 8 === 0 ? [join("scenarios", name)] : []));
-}
+/** All would take minutes more, and find what differs between engines no sooner. */
+const everyEighth = usualScenarios.filter((_, at) => at % 8 === 0);
 
 test(
   "SM-1 SM-2 every scenario passes, and equally in two processes that differ in everything else",
@@ -18,11 +13,11 @@ test(
   { timeout: 3 * longTest.timeout },
   async () => {
     const [one, two] = await Promise.all([
-      vigosim(["run", "scenarios", "--jobs", "2", "-o", "json"], ["--random-seed=1", "--hash-seed=1"], {
+      vigosim(["run", ...usualScenarios, "--jobs", "2", "-o", "json"], ["--random-seed=1", "--hash-seed=1"], {
         TZ: "UTC",
         LC_ALL: "C",
       }),
-      vigosim(["run", ...everyEighthScenario(), "-o", "json"], ["--random-seed=987654", "--hash-seed=4711"], {
+      vigosim(["run", ...everyEighth, "-o", "json"], ["--random-seed=987654", "--hash-seed=4711"], {
         TZ: "Asia/Kathmandu",
         LC_ALL: "tr_TR.UTF-8",
         LANG: "tr_TR.UTF-8",
@@ -30,11 +25,10 @@ test(
     ]);
     const first = runsOf(one);
     const second = runsOf(two);
-    expect(first.filter(({ ok }) => !ok)).toEqual([]);
-    // Shrunk random scenarios keep faults that only shift the timing. The others are examples.
-    const examples = first.filter(({ file }) => !/scenarios\/(?:found|releases)\//u.test(file));
-    expect(examples.flatMap(({ file, warnings }) => warnings.map((text) => `${file}: ${text}`))).toEqual([]);
-    expect(first.length).toBeGreaterThanOrEqual(20);
+    const slowest = first.toSorted((a, b) => b.wall_ms - a.wall_ms).slice(0, 10);
+    console.info(slowest.map(({ wall_ms, file }) => `slow: ${Math.round(wall_ms / 1_000)} s  ${file}`).join("\n"));
+    expectPassed(first);
+    expect(first).toHaveLength(usualScenarios.length);
     expect(second.length).toBeGreaterThanOrEqual(40);
     const told = new Map(first.map(({ file, fingerprint }) => [file, fingerprint]));
     const odd = second.find(({ file, fingerprint }) => told.get(file) !== fingerprint);

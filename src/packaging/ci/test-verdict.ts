@@ -2,6 +2,7 @@
  * Judges a run of vitest by its report. A test file that does not load counts as one failure. In CI so does every
  * skipped test that is not listed here, or a machine without the right to mount would pass with dozens of tests unrun.
  */
+import { relative } from "node:path";
 
 /** The parts of vitest's JSON report that the verdict depends on. */
 export interface Report {
@@ -10,6 +11,8 @@ export interface Report {
   readonly testResults: readonly {
     readonly name: string;
     readonly status: string;
+    readonly startTime: number;
+    readonly endTime: number;
     readonly assertionResults: readonly { readonly title: string; readonly status: string }[];
   }[];
 }
@@ -62,6 +65,16 @@ export function verdictOf(report: Report | null, { status, words, env }: Run): {
   if (status !== 0 && failed === 0) lines.push("vitest failed outside of a test; its message is above.");
   lines.push(`${report.numPassedTests} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ""}`);
   return { lines, isGood: status === 0 && failed === 0 && report.numPassedTests > 0 };
+}
+
+/** The ten files that took longest, if they took ten seconds or more. Whoever wants a quicker run begins with these. */
+export function slowestFiles({ testResults }: Report, top: string): string[] {
+  return testResults
+    .map(({ name, startTime, endTime }) => ({ name, seconds: Math.round((endTime - startTime) / 1_000) }))
+    .filter(({ seconds }) => seconds >= 10)
+    .toSorted((a, b) => b.seconds - a.seconds)
+    .slice(0, 10)
+    .map(({ name, seconds }) => `slow: ${String(seconds).padStart(4)} s  ${relative(top, name)}`);
 }
 
 export function isCi(env: NodeJS.ProcessEnv): boolean {

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, rmSync } from "node:fs";
 import { vitest } from "./steps.ts";
 import { choiceOf, sizes } from "./test-sizes.ts";
-import { verdictOf, type Report } from "./test-verdict.ts";
+import { slowestFiles, verdictOf, type Report } from "./test-verdict.ts";
 
 const report = ".build/test-report.json";
 const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${report}`];
@@ -25,8 +25,10 @@ const { status } = spawnSync(process.execPath, [vitest, "run", ...reporters, ...
   env: { ...process.env, VIGO_TEST_SIZES: choice.sizes.join() },
   stdio: ["ignore", "inherit", "inherit"],
 });
-const { lines, isGood } = verdictOf(readReport(), { status, words: given, env: process.env });
-process.stdout.write(`${lines.join("\n")}\n`);
+const results = readReport();
+const { lines, isGood } = verdictOf(results, { status, words: given, env: process.env });
+const slowest = results === null || results.testResults.length < 2 ? [] : slowestFiles(results, process.cwd());
+process.stdout.write(`${[...slowest, ...lines].join("\n")}\n`);
 process.exitCode = isGood ? 0 : 1;
 
 function readReport(): Report | null {
