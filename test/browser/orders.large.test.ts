@@ -1,43 +1,42 @@
-/** Each order from a page, with three real servers and an agent; vigocli and the agent show its effect. */
+/** Each order from a page, with three real servers and an agent; vigocli and the agent show its effect. Each test has its own. */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test } from "vitest";
 import { allows } from "../../src/core/protocol/access.ts";
 import { verbs, type VerbName } from "../../src/programs/admin-api/verbs.ts";
 import { TrialMachine } from "../../src/programs/trial/trial-agent.ts";
-import { expectAnswer, foundTrial } from "../../src/programs/trial/trial.ts";
+import { expectAnswer, foundTrial, seeEachOther, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { sharedBrowser } from "../support/browser.ts";
 import { PageAdmin } from "../support/page-admin.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli, programs } from "../support/run-program.ts";
-import { sharedFleet, TrialFleet } from "../support/trial-fleet.ts";
+import { TrialFleet } from "../support/trial-fleet.ts";
 import { TrialAgent } from "../support/trial-agent.ts";
 
 const hostname = "web1.west.example.com";
 const envoyPage = `/envoys/${hostname}`;
-const server = sharedFleet({ names: ["east", "west", "north"], interval: "1s" }, async (order) => {
-  const fleet = await TrialFleet.prepare(order);
-  await fleet.start();
-  return fleet;
-});
 const { open } = sharedBrowser();
+let fleet: TrialFleet;
+const server = (name: string): TrialServer => fleet.server(name);
 /** At east on a desk, and at west on a phone. */
 let ann: PageAdmin;
 let bob: PageAdmin;
 let agent: TrialMachine;
 
-beforeAll(async () => {
-  await foundTrial([server("east"), server("west")]);
+beforeEach(async () => {
+  fleet = await TrialFleet.prepare({ names: ["east", "west", "north"], interval: "1s" });
   agent = new TrialMachine(hostname, join(server("east").folder, "machine"));
+  await fleet.start();
+  await foundTrial([server("east"), server("west")]);
   ann = await PageAdmin.signIn(await open(), server("east"), "ann", "owner");
   const phone = await open({ viewport: { width: 390, height: 800 }, colorScheme: "dark" });
   bob = await PageAdmin.signIn(phone, server("west"), "bob", "owner");
 });
-beforeEach(async () => {
-  for (const admin of [ann, bob]) await admin.keepSignInRecent();
+afterEach(async () => {
+  await Promise.all([agent.end("SIGKILL"), fleet.end()]);
+  for (const { page } of [ann, bob]) await page.context().close();
 });
-afterAll(async () => void (await agent.end("SIGKILL")));
 
 async function said(line: string): Promise<string> {
   const { out, err } = await cli(server("east"), line.split(" "));
@@ -61,6 +60,22 @@ async function publish(content: string): Promise<void> {
   writeFileSync(join(stacks, "envoys.vgo"), '- {match: "*", crates: [motd]}\n');
   writeFileSync(join(stacks, "configcrates", "motd.vgo"), `resources: [{file: /motd, content: ${content}}]\n`);
   expectAnswer(await server("east").ask("config-publish", {}), "published");
+}
+
+async function startAgent(): Promise<void> {
+  await agent.enrollHere((await said(`envoys token create ${hostname}`)).split("\n")[0] ?? "", waitTimeoutMs);
+  agent.start(["run"], programs.vigo);
+  await expectServedBy("west");
+}
+
+/** North is a member too, and the machine runs the last of these versions. */
+async function growFleet(versions = ["one", "two", "three"]): Promise<void> {
+  const { code } = expectAnswer(await server("east").ask("invite", {}), "invited");
+  expectAnswer(await server("north").ask("join", { code: code ?? "" }), "joined");
+  for (const content of versions) await publish(content);
+  await startAgent();
+  await expect.poll(motd).toBe(versions.at(-1));
+  await expect.poll(() => seeEachOther(fleet.servers)).toBe(true);
 }
 
 test("a bolt and a machine are added by the lines that the page shows once", async () => {
@@ -90,8 +105,8 @@ test("a bolt and a machine are added by the lines that the page shows once", asy
   expect(`${kept}${await ann.page.content()}`).not.toContain(token);
 });
 
-test("OR-3 a rollback shows its changes anew when somebody has published meanwhile", async () => {
-  for (const content of ["one", "two"]) await publish(content);
+test("OR-3 a rollback shows its changes anew when somebody has published meanwhile, and both tries are in the audit log", async () => {
+  await growFleet(["one", "two"]);
   await ann.visit("/policy?version=1");
   await ann.begin("Roll back");
   await ann.sees("as version 3");
@@ -103,17 +118,24 @@ test("OR-3 a rollback shows its changes anew when somebody has published meanwhi
   await ann.confirm("Published as version 4");
   await expect.poll(motd).toBe("one");
   await expectSaid("config history", "back to version 1");
+  await bob.visit("/audit?actor=ann");
+  await bob.page.getByLabel("Order or event").selectOption("rollback");
+  await expect
+    .poll(() => bob.page.locator("tbody tr").allTextContents())
+    .toEqual([expect.stringMatching(/ann.*east.*done/u), expect.stringMatching(/ann.*PLAN_CHANGED/u)]);
+  await bob.expectSound();
 });
 
 test("a rollback warns that frozen machines keep their version", async () => {
+  await growFleet();
   await said("config freeze --reason incident");
   await ann.visit("/policy?version=2");
   await ann.begin("Roll back");
   await ann.sees("Frozen and held machines keep their version");
-  await said("config unfreeze");
 });
 
 test("the policy is applied to one envoy, to those of a bolt, and to those of a filter", async () => {
+  await growFleet();
   for (const path of [envoyPage, await pageOf("west"), "/envoys?q=web", "/envoys?q=web&reachability=online"]) {
     await bob.visit(path);
     await bob.order("Apply policy", "Asked 1 envoy");
@@ -122,6 +144,7 @@ test("the policy is applied to one envoy, to those of a bolt, and to those of a 
 });
 
 test("each role sees every action, and those that it may not take are off with the reason", async () => {
+  await growFleet();
   const west = await pageOf("west");
   const pages = { "/spanner": 3, [west]: 4, [envoyPage]: 5, "/policy?version=2": 2, "/envoys": 2, "/access": 1 };
   const opened = await open();
@@ -150,6 +173,7 @@ test("each role sees every action, and those that it may not take are off with t
 });
 
 test("a drain is planned, paused, resumed, followed by another admin, and undone by a rebalance", async () => {
+  await growFleet();
   const west = await pageOf("west");
   await bob.visit(`${west}/drain`);
   await ann.visit(west);
@@ -180,6 +204,7 @@ test("a drain is planned, paused, resumed, followed by another admin, and undone
 });
 
 test("OR-3 of two admins who move one envoy at once, one is refused", async () => {
+  await growFleet();
   const both = [
     [ann, "east"],
     [bob, "north"],
@@ -224,6 +249,9 @@ test("OR-5 an order whose answer is lost is carried out once, and its answer com
 });
 
 test("tokens, invites and sessions are ended", async () => {
+  await said("envoys token create lost.east.example.com");
+  await PageAdmin.signIn(await open(), server("east"), "publisher", "publisher");
+  await ann.visit("/enrollment");
   await ann.order("Revoke", "The token is revoked", { name: "lost.east.example.com", row: "lost.east" });
   await expectSaid("envoys token list", /revoked +lost/u);
   const id = expectAnswer(await server("east").ask("invite", {}), "invited").invite?.id.slice(0, 10) ?? "";
@@ -243,6 +271,7 @@ test("tokens, invites and sessions are ended", async () => {
 });
 
 test("an envoy is replaced, and the next one removed", async () => {
+  await growFleet();
   await bob.visit(envoyPage);
   await bob.begin("Replace");
   await bob.sees("refused for good");
@@ -251,9 +280,7 @@ test("an envoy is replaced, and the next one removed", async () => {
   await expect.poll(() => agent.log()).toContain("ENVOY_REMOVED");
   await agent.end("SIGKILL");
   agent = new TrialMachine(hostname, `${agent.root}2`);
-  await agent.enrollHere((await said(`envoys token create ${hostname}`)).split("\n")[0] ?? "", waitTimeoutMs);
-  agent.start(["run"], programs.vigo);
-  await expectServedBy("west");
+  await startAgent();
   await bob.visit(envoyPage);
   await bob.begin("Remove");
   // On a busy machine, a key can close the result before the browser has drawn it.
@@ -268,6 +295,7 @@ test("an envoy is replaced, and the next one removed", async () => {
 });
 
 test("a group is added by its token file, and the runs of a machine outlast it", async () => {
+  await growFleet();
   await ann.visit("/enrollment");
   await ann.begin("Add a machine", { Hostname: "{id}.web.east.example.com" });
   await ann.sees("000 machines at once");
@@ -286,20 +314,19 @@ test("a group is added by its token file, and the runs of a machine outlast it",
   await reader.page.close();
 });
 
-test("the audit log tells who gave each order, at whichever bolt", async () => {
+test("the audit log tells who gave an order, at whichever bolt", async () => {
+  await growFleet();
+  await bob.visit(envoyPage);
+  await bob.begin("Remove");
+  await bob.confirm("is out of the fleet", hostname);
   await ann.visit("/audit?since=1h");
   await ann.sees("Entries from 3 of 3 bolts");
-  await ann.page.locator("tbody").getByText("envoy-remove").first().waitFor();
+  await ann.page.locator("tbody tr", { hasText: "bob" }).getByText("envoy-remove").first().waitFor();
   await ann.expectSound();
-  await bob.visit("/audit?actor=ann");
-  await bob.page.getByLabel("Order or event").selectOption("rollback");
-  await expect
-    .poll(() => bob.page.locator("tbody tr").allTextContents())
-    .toEqual([expect.stringMatching(/ann.*east.*done/u), expect.stringMatching(/ann.*PLAN_CHANGED/u)]);
-  await bob.expectSound();
 });
 
 test("OR-5 a bolt dies in an order, is failed over, and returns; another is removed", async () => {
+  await growFleet();
   await bob.visit("/enrollment");
   const mend = await loseAnswers(bob);
   await bob.begin("Add a machine", { Hostname: "cut.west.example.com" });
@@ -325,6 +352,7 @@ test("OR-5 a bolt dies in an order, is failed over, and returns; another is remo
 });
 
 test("with authors, a rollback names the command to run", async () => {
+  await growFleet();
   const key = join(server("east").folder, "author");
   for (const file of [key, `${key}2`]) execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", file]);
   await said("config pull --yes");

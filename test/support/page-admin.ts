@@ -2,7 +2,6 @@
 import type { Locator, Page } from "playwright-core";
 import { expect } from "vitest";
 import type { Role } from "../../src/core/protocol/access.ts";
-import { recentSignInMs } from "../../src/programs/admin-api/web/page-orders.ts";
 import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { faultsOf, type OpenPage } from "./browser.ts";
 
@@ -12,7 +11,6 @@ export class PageAdmin {
   readonly #troubles: string[];
   readonly #url: string;
   #token = "";
-  #signedInMs = 0;
 
   constructor({ page, troubles }: OpenPage, { url }: TrialServer) {
     this.page = page;
@@ -28,18 +26,7 @@ export class PageAdmin {
     return admin;
   }
 
-  /** Some orders need a recent sign-in, and on a busy machine a file of tests outlasts that. */
-  async keepSignInRecent(): Promise<void> {
-    if (Date.now() - this.#signedInMs < recentSignInMs / 2) return;
-    const shown = this.page.url();
-    await this.page.goto("about:blank");
-    await this.page.context().clearCookies();
-    await this.#enterToken();
-    await this.page.goto(shown);
-  }
-
   async #enterToken(): Promise<void> {
-    this.#signedInMs = Date.now();
     await this.visit("/sign-in");
     await this.page.locator("#token").fill(this.#token);
     await this.page.keyboard.press("Enter");

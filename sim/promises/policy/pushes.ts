@@ -32,7 +32,7 @@ interface Owed extends Before {
   readonly isDelivered: boolean;
   /** Whether the bolt on the machine's disk is among those that answered. */
   readonly isOwnerHeard: boolean;
-  /** The answer, or the last moment at which the machine was fetching files, asking or first served, µs. */
+  /** The answer, or the last moment at which the machine was fetching files, asking, slow or first served, µs. */
   busyUs: number;
   /** How far the first successful check-in after the answer has come. */
   checkIn: "none" | "asked" | "served";
@@ -140,7 +140,8 @@ export class Pushes implements Judge {
     const { latency, between = latency } = scenario.network;
     const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
     const soonUs = 2 * runUs + pauseUs + 50 * Math.max(latency.max, between.max);
-    if (envoy.isFetching || envoy.isAsking || envoy.freeFromUs() > world.loop.nowUs) owed.busyUs = world.loop.nowUs;
+    const isBusy = envoy.isFetching || envoy.isAsking || envoy.isSlow();
+    if (isBusy || envoy.freeFromUs() > world.loop.nowUs) owed.busyUs = world.loop.nowUs;
     if (world.loop.nowUs <= owed.busyUs + soonUs) return true;
     if (checkIn === "served") {
       if (this.#mayBeLost(owed)) this.#scene.excuse("push-lost");
