@@ -99,7 +99,11 @@ function patternsThatRunWell({ ephemeral, served }: EnvoysRoom): Set<string> {
 /** A record here also means that its deletion has failed. */
 function isBack({ ledger, ephemeral }: EnvoysRoom, machine: FailedMachine, elsewhere: readonly ListedFleet[]): boolean {
   if (ledger.get(machine.envoy) !== undefined) return !ephemeral.deleting.has(machine.envoy);
-  return elsewhere.some(({ tree }) => tree?.get(machine)?.reachability === "online");
+  // A former bolt that has just started lists all its machines as online, with the runs of before its outage.
+  return elsewhere.some(({ tree }) => {
+    const row = tree?.get(machine);
+    return row?.reachability === "online" && row.lastRun >= machine.number;
+  });
 }
 
 function keepOnly(room: EnvoysRoom, kept: readonly FailedMachine[]): Write[] {
