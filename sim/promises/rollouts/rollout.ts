@@ -6,7 +6,7 @@ import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import type { Scene } from "../judge.ts";
-import { fingerprintFor } from "../policy/catalog-twin.ts";
+import { fingerprintFor, resourcesFor } from "../policy/catalog-twin.ts";
 import type { Course, Stint } from "./courses.ts";
 import { bakeUsOf, budgetOf, stated, waveOf } from "./plan-twin.ts";
 import { ordersFor } from "../pauses/orders.ts";
@@ -238,7 +238,7 @@ export class Rollout {
     const { stints, envoy } = course;
     const at = stints.findLastIndex((one) => this.#isBefore(course, one));
     const before = stints[at];
-    if (before === undefined) return false;
+    if (before === undefined) return this.#wouldFailOnBase(course) ? null : false;
     const next = stints[at + 1];
     const leftUs = Math.min(next?.giving?.atUs ?? Infinity, this.startedUs);
     const recentUs = leftUs - 3 * this.#scene.scenario.bolts.checkin;
@@ -251,6 +251,13 @@ export class Rollout {
     const hasFailedLately = before.failingSinceUs !== null || (before.failedUs ?? -Infinity) > recentUs;
     if (hasFailedLately || wasHarmed) return null;
     return false;
+  }
+
+  /** For a machine that has never run the base: whether it suffers, and only what a base would have done to it too. */
+  #wouldFailOnBase({ envoy, hostname }: Course): boolean {
+    const resources = [...this.bases].flatMap((base) => (base && resourcesFor(base, hostname)) ?? []);
+    const harms = envoy.machine.harms();
+    return harms.length > 0 && harms.every(({ harm }) => resources.some((one) => harm.strikes(one, hostname)));
   }
 
   /** The orders of this type since its publish that may have been carried out. */
