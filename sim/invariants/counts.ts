@@ -22,6 +22,8 @@ interface Placed {
   /** Whether its disk says that it was removed from the fleet. */
   readonly isRemoved: boolean;
   readonly mayBeGone: boolean;
+  /** Whether another bolt has sent it to its owner in a failover, and it has yet to be served there. */
+  readonly isUnannounced: boolean;
 }
 
 export class Counts {
@@ -121,12 +123,14 @@ export function placedOf(envoys: readonly SimEnvoy[]): ReadonlyMap<EnvoyId, Plac
     const other = placed.get(envoy.id);
     if (placement === null || (other !== undefined && comparePlacements(other.placement, placement) > 0)) continue;
     const isRemoved = envoy.saved?.isRemoved === true;
+    const isSent = placement.generation === 0 && envoy.saved?.assignment.message.issuer !== placement.owner;
     placed.set(envoy.id, {
       hostname: envoy.hostname,
       placement,
       isHealthy: envoy.isHealthy(),
       isRemoved,
       mayBeGone: envoy.mayBeForgotten(),
+      isUnannounced: isSent && envoy.servedPlacement?.owner !== placement.owner,
     });
   }
   return placed;
@@ -144,8 +148,8 @@ function missingFindings(
 ): string[] {
   const ledger = process.bolt()?.ledger;
   const absent = new Set(absentAt(process));
-  return [...placed].flatMap(([envoy, { hostname, placement, isHealthy, mayBeGone }]) => {
-    if (mayBeGone) return [];
+  return [...placed].flatMap(([envoy, { hostname, placement, isHealthy, mayBeGone, isUnannounced }]) => {
+    if (mayBeGone || (isUnannounced && !isHealthy)) return [];
     if (placement.owner !== process.id || waiting.has(envoy) || (absent.has(envoy) && !isHealthy)) return [];
     const state =
       ledger?.get(envoy)?.record.state.type ?? (ledger?.log.removalsOf(envoy).length ? "removed" : undefined);
