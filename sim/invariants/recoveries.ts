@@ -70,7 +70,11 @@ export class Recoveries {
     // It may learn at once, from its copy or by multicast, that its peers count as dead, and then waits for none.
     const view = process.bolt()?.roster.view();
     if (view?.members.some(({ id }) => id !== process.id && !view.fenced.has(id)) !== true) return [];
-    const lost = recovery.forgotten.find(({ envoy }) => ledger.recordOrRemoval(envoy) === undefined);
+    // It may have got an ephemeral machine back, which has signed off since.
+    const left = world.envoys.filter(({ departures }) => departures.signedOffUs(process.id) >= recovery.startedUs);
+    const lost = recovery.forgotten.find(
+      ({ envoy }) => ledger.recordOrRemoval(envoy) === undefined && !left.some(({ id }) => id === envoy),
+    );
     return lost === undefined ? [] : [["I21", `was restored, and has not got ${lost.hostname} back from its peers`]];
   }
 }
