@@ -105,9 +105,11 @@ export class Resting {
         (one) => one !== by && effect.to.includes(one.id) === reachesByMulticast(by, one, world),
       );
       if (peer === undefined) return null;
-      return effect.to.includes(peer.id)
-        ? `sends heartbeats on the stream to ${peer.name}, which hears its multicast`
-        : `sends no heartbeats to ${peer.name}, which its multicast does not reach`;
+      if (!effect.to.includes(peer.id))
+        return `sends no heartbeats to ${peer.name}, which its multicast does not reach`;
+      // A peer that asks within each interval may get its answer before the datagram, which then counts for nothing.
+      const asksEarly = (peer.config.staleAfterUs ?? Infinity) / 2 < (1 + jitter) * by.config.tier1Us;
+      return asksEarly ? null : `sends heartbeats on the stream to ${peer.name}, which hears its multicast`;
     }
     // A bolt asks for a heartbeat at half of `stale_after`, which may be set to less than an interval.
     if (by.config.staleAfterUs !== null) return null;

@@ -2,6 +2,7 @@
 import type { SavedState } from "../../src/core/protocol/durable.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
+import { isRemembered } from "../../src/core/rooms/envoys/records/ledger.ts";
 
 /** The first place that has the machine, in words; null if none has. */
 export function traceAt(server: SimProcess, { id }: SimEnvoy, running: readonly SimProcess[]): string | null {
@@ -26,6 +27,12 @@ export function traceAt(server: SimProcess, { id }: SimEnvoy, running: readonly 
 
 export function isOnRecord(server: SimProcess, { id }: SimEnvoy): boolean {
   return server.bolt()?.ledger.get(id) !== undefined;
+}
+
+/** Whether a server that had forgotten the machine has it again, from a peer's copy of its fleet. */
+export function isTakenBack(server: SimProcess, envoy: SimEnvoy): boolean {
+  const entry = envoy.departures.forgottenUs(server.id) < 0 ? undefined : server.bolt()?.ledger.get(envoy.id);
+  return entry !== undefined && isRemembered(entry);
 }
 
 /** These outlast a machine on purpose, and have bounds: who has vanished, waited to be admitted, moved, or was upgraded. */

@@ -9,6 +9,7 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
 import type { Visit, Visits } from "./visits.ts";
+import { isTakenBack } from "../../invariants/traces.ts";
 
 /** In check-in intervals: no bolt calls a connected machine offline before the first, and every bolt by the second. */
 const offline = { from: 2, by: 8 } as const;
@@ -66,7 +67,8 @@ export class GivingWay implements Judge {
   #groupAt(server: SimProcess, { enrollment }: SimEnvoy): SimEnvoy[] {
     return server.disk.saved().envoys.flatMap(({ record: { envoy, state } }) => {
       const one = state.type === "held" || state.type === "granted" ? this.#scene.world.envoyById(envoy) : undefined;
-      if (one === undefined || this.#visits.at(server).get(one)?.reply === "left") return [];
+      if (one === undefined) return [];
+      if (this.#visits.at(server).get(one)?.reply === "left" && !isTakenBack(server, one)) return [];
       return one.enrollment.token.message.pattern === enrollment.token.message.pattern ? one : [];
     });
   }

@@ -44,8 +44,8 @@ export function onPeerLinked(room: GossipRoom, id: BoltId, peer: Peer, ctx: Goss
   peer.link = { saidHearing: null, hearsUs: false };
   reportHearing(id, peer, ctx);
   // The peer may have restarted from an old disk, and its first multicast beacon may have come before the stream. So it
-  // is also sent the last beacon of its previous incarnation.
-  for (const beacon of [peer.lastLife, peer.newest]) {
+  // is also sent the last beacon of its previous incarnation. The higher one goes first, since a bolt jumps once a second.
+  for (const beacon of [peer.newest, peer.lastLife]) {
     if (beacon === null) continue;
     peer.shownAt = ctx.world.now;
     ctx.tell(id, { type: "newest", beacon });
