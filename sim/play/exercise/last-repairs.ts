@@ -46,6 +46,7 @@ function setClock(exercise: Exercise, server: SimProcess): void {
   if (Math.abs(behindMs) < 1_000) return;
   exercise.play({ fault: "clock-drift", bolt, ppm: 0 });
   exercise.play({ fault: "clock-jump", bolt, by: `${behindMs}ms` });
+  if (server.isUp()) server.run((driver) => driver.onWall());
 }
 
 function mendMachines(exercise: Exercise): void {
