@@ -114,7 +114,12 @@ export class Spanner {
     const hostname = enrolledAs(envoy);
     const isSilent = !envoy.isUp() || envoy.isCutOff();
     if (row !== undefined) {
-      if (!isSilent && envoy.refusal === envoyTakenOut) return `has ${hostname}, which is refused as removed`;
+      if (!isSilent && envoy.refusal === envoyTakenOut) {
+        const knows = (one: SimProcess): boolean => (one.bolt()?.ledger.log.removalsOf(envoy.id).length ?? 0) > 0;
+        if (row.unserved === undefined || this.scene.world.processes.some(knows))
+          return `has ${hostname}, which is refused as removed`;
+        this.scene.excuse("order-not-passed-on");
+      }
       const isOnline = row.reachability === "online" && row.unserved === undefined && row.moving === undefined;
       return isOnline && isSilent ? `has ${hostname} as online, and it is off` : null;
     }
