@@ -111,7 +111,7 @@ function holdsReceipt(healthy: readonly SimProcess[], envoy: EnvoyId, placement:
   });
 }
 
-function knowsRemoval(healthy: readonly SimProcess[], envoy: EnvoyId): boolean {
+export function knowsRemoval(healthy: readonly SimProcess[], envoy: EnvoyId): boolean {
   return healthy.some((process) => (process.bolt()?.ledger.log.removalsOf(envoy).length ?? 0) > 0);
 }
 

@@ -9,6 +9,7 @@ import { hasGotBack } from "../trouble/restores.ts";
 import { mayRefuse } from "../policy/signatures.ts";
 import { authorsOf } from "../../world/authors.ts";
 import { envoyTakenOut } from "../../../src/core/fleet-model/agent.ts";
+import { knowsRemoval } from "../../invariants/counts.ts";
 
 export function enrolledAs({ saved, hostname }: SimEnvoy): string {
   return saved?.receipt.message.hostname ?? hostname;
@@ -115,8 +116,7 @@ export class Spanner {
     const isSilent = !envoy.isUp() || envoy.isCutOff();
     if (row !== undefined) {
       if (!isSilent && envoy.refusal === envoyTakenOut) {
-        const knows = (one: SimProcess): boolean => (one.bolt()?.ledger.log.removalsOf(envoy.id).length ?? 0) > 0;
-        if (row.unserved === undefined || this.scene.world.processes.some(knows))
+        if (row.unserved === undefined || knowsRemoval(this.scene.world.processes, envoy.id))
           return `has ${hostname}, which is refused as removed`;
         this.scene.excuse("order-not-passed-on");
       }
