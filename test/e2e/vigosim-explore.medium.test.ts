@@ -85,5 +85,5 @@ test("SM-9 whole bolts that differ in a spent invite fail, although their checks
   const [file] = openScenarios([join(root, "scenarios/roster/invite-spent-beyond-a-cut.yaml")]).files;
   const scenario = required(file, "the scenario is missing").scenario;
   const order = { scenario: { ...scenario, expect: scenario.expect.slice(-1) }, seed: scenario.seed, bugs: [] };
-  expect(await askThread(worker, order)).toBe(false);
+  expect(await askThread(worker, order)).toContain("I12 rosters-converge");
 });
