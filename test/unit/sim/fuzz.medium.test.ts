@@ -47,7 +47,7 @@ test("a fault that begins in the time for faults ends before the last repairs", 
 
 test("seeds draw every fault, every shape of world, and runs in bytes", () => {
   const ofTopics = (["damage", "load", "days", "cloud"] as const).flatMap((topic) =>
-    Array.from({ length: 60 }, (_, seed) => loadGenerated(generateScenario(topic, seed))),
+    Array.from({ length: 100 }, (_, seed) => loadGenerated(generateScenario(topic, seed))),
   );
   const steps = [...many, ...ofTopics].flatMap((one) => one.steps);
   const kinds = new Set<string>(steps.map((one) => ("do" in one ? one.do : one.fault)));
