@@ -105,7 +105,7 @@ export class Licenses {
   }
 
   audit(audit: Audit): void {
-    for (const bound of this.#bounds) this.#judgeClaim(bound);
+    for (const bound of this.#bounds) this.#judgeBound(bound);
     const { scene, machines } = this.#truth;
     if (this.#seats === null || audit.members.length === 0 || audit.members.length > 20) return;
     const reports = new Map<SimProcess, LicenseReport>();
@@ -173,7 +173,7 @@ export class Licenses {
     this.#bounds.push({ server, sinceUs, atUs: this.#truth.scene.world.loop.nowUs, seats, heard, text });
   }
 
-  #judgeClaim({ server, sinceUs, atUs, seats, heard, text }: SeatBound): void {
+  #judgeBound({ server, sinceUs, atUs, seats, heard, text }: SeatBound): void {
     const { scene } = this.#truth;
     let taken = this.#seats?.count(server, sinceUs, atUs, atUs) ?? 0;
     for (const other of heard) {
