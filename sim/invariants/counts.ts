@@ -149,8 +149,8 @@ function missingFindings(
   const ledger = process.bolt()?.ledger;
   const absent = new Set(absentAt(process));
   return [...placed].flatMap(([envoy, { hostname, placement, isHealthy, mayBeGone, isUnannounced }]) => {
-    if (mayBeGone || (isUnannounced && !isHealthy)) return [];
-    if (placement.owner !== process.id || waiting.has(envoy) || (absent.has(envoy) && !isHealthy)) return [];
+    if (mayBeGone || placement.owner !== process.id || waiting.has(envoy) || (absent.has(envoy) && !isHealthy))
+      return [];
     const state =
       ledger?.get(envoy)?.record.state.type ?? (ledger?.log.removalsOf(envoy).length ? "removed" : undefined);
     // The bolt accounts for an envoy that it holds or has removed. For an agent that is off or ignores redirects, any
@@ -158,8 +158,9 @@ function missingFindings(
     const isNamed = state === "held" || state === "removed" || (state !== undefined && !isHealthy);
     // I21 judges whether a restored bolt has the record back, if its peers had it.
     const isForgotten = (state ?? "granted") === "granted" && !isHealthy && process.disk.restores > 0;
-    if (isForgotten) onExcuse?.("silent-machine-forgotten");
-    return isNamed || isForgotten ? [] : [`does not count ${hostname}, which is there`];
+    const isOnItsWay = !isNamed && isUnannounced && !isHealthy;
+    if (isForgotten || isOnItsWay) onExcuse?.(isForgotten ? "silent-machine-forgotten" : "counted-twice");
+    return isNamed || isForgotten || isOnItsWay ? [] : [`does not count ${hostname}, which is there`];
   });
 }
 

@@ -29,9 +29,9 @@ export function isOnRecord(server: SimProcess, { id }: SimEnvoy): boolean {
   return server.bolt()?.ledger.get(id) !== undefined;
 }
 
-/** Whether a server that had forgotten the machine has it again, from a peer's copy of its fleet. */
-export function isTakenBack(server: SimProcess, envoy: SimEnvoy): boolean {
-  const entry = envoy.departures.forgottenUs(server.id) < 0 ? undefined : server.bolt()?.ledger.get(envoy.id);
+/** Whether a server has the machine only from a peer's copy of its fleet. */
+export function isTakenBack(server: SimProcess, { id }: SimEnvoy): boolean {
+  const entry = server.bolt()?.ledger.get(id);
   return entry !== undefined && isRemembered(entry);
 }
 

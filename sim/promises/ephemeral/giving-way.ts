@@ -23,12 +23,11 @@ export class GivingWay implements Judge {
     this.#visits = visits;
   }
 
-  /** Whether the machines that a server forgets in this step may be giving way. */
-  isAsked(input: Input, effects: readonly Effect[]): boolean {
-    return (
-      (input.type === "request" && "peer" in input.request && input.request.peer.type === "free-seat") ||
-      enrolls(effects)
-    );
+  /** Whether a machine that a server forgets in this step may be giving way. One that was taken back may do so in vain. */
+  isAsked(server: SimProcess, envoy: SimEnvoy, input: Input, effects: readonly Effect[]): boolean {
+    if (enrolls(effects)) return true;
+    if (input.type !== "request") return false;
+    return isTakenBack(server, envoy) || ("peer" in input.request && input.request.peer.type === "free-seat");
   }
 
   /** Why this machine must not give way in a step with these effects; null if it may. */

@@ -5,7 +5,6 @@
 import type { SimEnvoy } from "../../world/envoy.ts";
 import { termsOf } from "../enrollment/license-terms.ts";
 import type { Judge, Scene } from "../judge.ts";
-import { isTakenBack } from "../../invariants/traces.ts";
 
 export function groupsGrow(scene: Scene): Judge {
   const { world, scenario } = scene;
@@ -41,8 +40,7 @@ export function groupsGrow(scene: Scene): Judge {
       const span = { fromUs: nowUs - withinUs, toUs: nowUs };
       const isAble = !(["server", "member", "move"] as const).some((scope) => world.calm.had(scope, span));
       if (!scene.judges("O2 a new machine waits for a place", isAble)) return;
-      const isListedAgain = others.some((one) => world.processes.some((server) => isTakenBack(server, one)));
-      if (isListedAgain || (others.filter((one) => !isKnownGone(one)).length >= most && mayKeepRecords()))
+      if (others.filter((one) => !isKnownGone(one)).length >= most && mayKeepRecords())
         scene.excuse("dead-machine-keeps-place");
       else scene.fail("O2", by, `keeps a new machine out of a group that has room; ${envoy.hostname}`);
     },

@@ -2,6 +2,7 @@
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
+import { isPublishing } from "../policy/publications.ts";
 
 export function newcomersGetAPolicy(scene: Scene): Judge {
   const { world, history } = scene;
@@ -32,7 +33,7 @@ export function newcomersGetAPolicy(scene: Scene): Judge {
       const span = { fromUs: nowUs - 3 * by.config.checkinUs, toUs: nowUs };
       if (sinceUs > span.fromUs || !hasExample(envoy, by, span.fromUs)) return;
       const isOrdered = history.requests.some(
-        ({ request: { type }, sentUs }) => sentUs >= span.fromUs - by.config.checkinUs && type.startsWith("config-"),
+        ({ request, sentUs }) => sentUs >= span.fromUs - by.config.checkinUs && isPublishing(request),
       );
       const isFree = !isOrdered && !envoy.wasPausedLately() && history.rewinds.length === 0;
       if (scene.judges("O7 a new machine lacks a policy", isFree && world.calm.isClear(span, "servers")))

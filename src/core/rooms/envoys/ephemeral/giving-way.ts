@@ -4,7 +4,8 @@
  * has been offline longest is forgotten early (EP-105).
  *
  * A forgotten machine is served if it comes back, whatever the counts say. A bound may be exceeded then, and nobody gives
- * way until it holds again. Otherwise machines that are switched off in turn would get any number past it.
+ * way until it holds again. Otherwise machines that are switched off in turn would get any number past it. A record that
+ * was taken back from a peer's copy may exceed a bound although no machine has come back, so that one gives way even then.
  */
 import { entryOf } from "../../../fleet-model/agent-table.ts";
 import type { Chunk } from "../../../fleet-model/fleet-tree.ts";
@@ -16,6 +17,7 @@ import type { Refusal } from "../../../kernel/refusal.ts";
 import { tokenPatternOf } from "../../../pattern/ephemeral.ts";
 import type { CallId, World } from "../../context.ts";
 import { openMove } from "../moves/known-moves.ts";
+import { isRemembered } from "../records/ledger.ts";
 import { silentCadences } from "../records/presence.ts";
 import * as refusals from "../refusals.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
@@ -65,9 +67,12 @@ export function makePlace(
       giveWay(room, isSeated, null, ctx);
     return null;
   }
-  if ((byToken(1) ?? byLicense(1)) !== null) return { refusal, others: [] };
   const helps = (envoy: EnvoyId): boolean =>
     (noRoom === null || isOfToken(envoy)) && (noSeat === null || isSeated(envoy));
+  if ((byToken(1) ?? byLicense(1)) !== null) {
+    giveWay(room, (envoy) => isTakenBack(room, envoy) && helps(envoy), null, ctx);
+    return { refusal, others: [] };
+  }
   if (giveWay(room, helps, null, ctx)) return null;
   return { refusal, others: noRoom === null ? boltsWithDead(world) : [] };
 }
@@ -112,6 +117,11 @@ function isSettled({ served, ephemeral }: EnvoysRoom, { now, config, roster, sel
 
 function isHere({ ledger }: EnvoysRoom, envoy: EnvoyId): boolean {
   return ledger.get(envoy)?.record.state.type !== "moved";
+}
+
+function isTakenBack({ ledger }: EnvoysRoom, envoy: EnvoyId): boolean {
+  const entry = ledger.get(envoy);
+  return entry !== undefined && isRemembered(entry);
 }
 
 function holdsSeat(room: EnvoysRoom, envoy: EnvoyId, world: World): boolean {
