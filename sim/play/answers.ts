@@ -3,10 +3,9 @@
  * copies and by fan-out. Complete answers have to be equal byte for byte (I13).
  */
 import type { AdminAnswer } from "../../src/core/protocol/admin.ts";
-import type { ReadSource } from "../../src/core/protocol/envoys.ts";
+import { firstPageRequest, type ReadSource } from "../../src/core/protocol/envoys.ts";
 import type { SimProcess } from "../world/process.ts";
 import { codeOf, type ScenarioRun, type OperatorAnswer } from "./scenario-run.ts";
-import { listRequest } from "../scenario/steps/operator.ts";
 
 type Envoys = Extract<AdminAnswer, { type: "envoys" }>;
 
@@ -29,13 +28,13 @@ export function compareAnswers(
   source: ReadSource,
   onResult: (word: string) => void,
 ): void {
-  run.ask(on, listRequest(null, source), (answer) => {
+  run.ask(on, firstPageRequest(source), (answer) => {
     if (answer.type !== "envoys") return onResult(codeOf(answer));
     const { vector } = answer;
     const members = run.world.processes.filter((process) => process.status()?.phase === "member");
     const orders = members.flatMap((process) => [
-      { process, order: listRequest(vector, "local") },
-      { process, order: listRequest(vector, "fanout") },
+      { process, order: { ...firstPageRequest("local"), at: vector } },
+      { process, order: { ...firstPageRequest("fanout"), at: vector } },
     ]);
     const answers: Given[] = [];
     let open = orders.length;

@@ -1,8 +1,7 @@
 /** The steps of an exercise: what the operator orders in each, and the result that he has to see. */
-import type { EnvoyReport } from "../../../src/core/protocol/envoys.ts";
+import { firstPageRequest, type EnvoyReport } from "../../../src/core/protocol/envoys.ts";
 import { acceptsFrom } from "../../promises/policy/last-word.ts";
 import { enrolledAs } from "../../promises/repaired/spanner.ts";
-import { listRequest } from "../../scenario/steps/operator.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { ExerciseFailed, type Exercise } from "./exercise.ts";
@@ -27,7 +26,7 @@ export function list(exercise: Exercise): void {
 function rowsAt(exercise: Exercise, server: SimProcess, source: "local" | "fanout"): EnvoyReport[] {
   const rows: EnvoyReport[] = [];
   for (let cursor: string | null = null; ;) {
-    const answer = exercise.ask(server, { ...listRequest(null, source), cursor });
+    const answer = exercise.ask(server, { ...firstPageRequest(source), cursor });
     if (answer.type !== "envoys") throw new ExerciseFailed(`${server.name} gives no list of its machines`);
     rows.push(...answer.envoys);
     if (answer.next === null) return rows;

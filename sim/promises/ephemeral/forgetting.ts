@@ -1,6 +1,6 @@
 /** EP-103: a bolt forgets no ordinary machine, no live one and none early, and an ephemeral one that is gone leaves no trace. */
+import { firstPageRequest } from "../../../src/core/protocol/envoys.ts";
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
-import { listRequest } from "../../scenario/steps/operator.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
@@ -96,7 +96,7 @@ export class Forgetting implements Judge {
     if (!scene.judges("P6 an ephemeral machine that is gone leaves no trace", gone.length > 0)) return;
     for (const envoy of gone) this.#search(envoy);
     for (const server of audit.running.filter((one) => this.#hearsAll(one))) {
-      const list = audit.ask(server, listRequest(null, "local"));
+      const list = audit.ask(server, firstPageRequest("local"));
       const listed = list?.type === "envoys" ? list.envoys : [];
       for (const { id, hostname } of gone)
         if (listed.some(({ envoy }) => envoy === id)) scene.fail("P6", server, `lists ${hostname}, which is long gone`);

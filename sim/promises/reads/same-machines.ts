@@ -5,7 +5,7 @@
  */
 import { listedByBolt } from "../../../src/adapters/status/unserved-json.ts";
 import { isEnrolling } from "../../../src/core/fleet-model/record.ts";
-import { allEnvoys, envoyPageMax, type EnvoyReport } from "../../../src/core/protocol/envoys.ts";
+import { allEnvoys, firstPageRequest, type EnvoyReport } from "../../../src/core/protocol/envoys.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Audit } from "../judge.ts";
 import { takeOutsOf, type Evidence } from "./fleet-truth.ts";
@@ -13,18 +13,7 @@ import { boltsOf } from "./machine-log.ts";
 import { encodePolicy } from "../../../src/core/policy/codec.ts";
 import { policySaying } from "../../scenario/publish.ts";
 
-const everyRow = {
-  type: "envoys",
-  bolt: null,
-  filter: allEnvoys,
-  sort: "hostname",
-  descending: false,
-  cursor: null,
-  offset: null,
-  limit: envoyPageMax,
-  at: null,
-  readPreference: { source: "local", maxAgeMs: null, fresh: false },
-} as const;
+const everyRow = firstPageRequest("local");
 const askedMax = 3;
 /** A bolt that crashes loses the check-ins of so long. */
 const unstoredUs = 600_000_000;

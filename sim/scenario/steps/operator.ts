@@ -11,7 +11,7 @@ import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SimWorld } from "../../world/world.ts";
-import { allEnvoys, envoyPageMax, type ReadSource } from "../../../src/core/protocol/envoys.ts";
+import type { ReadSource } from "../../../src/core/protocol/envoys.ts";
 import type { PeerSettings } from "../../../src/core/protocol/pair.ts";
 import type { ClaimedNames } from "../../../src/core/roster/rest.ts";
 import type { PlainFault } from "../fault-forms.ts";
@@ -131,18 +131,4 @@ export function typed(
   const given = Object.entries(options).filter(([, value]) => value !== undefined && value !== null && value !== false);
   const flags = given.map(([name, value]) => (value === true ? `--${name}` : `--${name}=${String(value)}`));
   return [...command.split(" "), "--yes", ...flags, "--", ...operands];
-}
-
-/** The first page of all envoys by hostname. */
-export function listRequest(at: string | null, source: ReadSource): Extract<AdminRequest, { type: "envoys" }> {
-  const which = { bolt: null, filter: allEnvoys, sort: "hostname", descending: false } as const;
-  return {
-    type: "envoys",
-    ...which,
-    cursor: null,
-    offset: null,
-    limit: envoyPageMax,
-    at,
-    readPreference: { source, maxAgeMs: null, fresh: false },
-  };
 }

@@ -6,12 +6,17 @@ import { policyStates } from "../../../src/core/fleet-model/policy-state.ts";
 import { drifts, statuses } from "../../../src/core/fleet-model/run-codec.ts";
 import { roles } from "../../../src/core/protocol/access.ts";
 import type { AdminRequest } from "../../../src/core/protocol/admin.ts";
-import { envoySorts, type EnvoyFilter, type ReadPreference } from "../../../src/core/protocol/envoys.ts";
+import {
+  firstPageRequest,
+  envoySorts,
+  type EnvoyFilter,
+  type ReadPreference,
+} from "../../../src/core/protocol/envoys.ts";
 import { epochMs } from "../../world/clock.ts";
 import { givenAs } from "../../world/order-words.ts";
 import { moment, name, names, span } from "../fields.ts";
 import { tamperings, tamperWithJournal } from "../journal-tampering.ts";
-import { listRequest, type Simulator } from "./operator.ts";
+import { type Simulator } from "./operator.ts";
 import { on, simulatedStep, stepKind } from "./step.ts";
 
 const notReal = "Only the simulator knows what a true answer is; use list-envoys.";
@@ -131,7 +136,7 @@ export const readSteps = [
     answers: ["envoys", "partial"],
     play: (step, operator) =>
       operator.give(step.on, step.id, {
-        request: listRequest(null, step.source),
+        request: firstPageRequest(step.source),
         command: ["envoys", "list", `--source=${step.source}`],
       }),
   }),

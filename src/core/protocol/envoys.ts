@@ -74,6 +74,22 @@ export interface EnvoyQuery {
 
 export const envoyPageMax = 500;
 
+/** Asks for the first page of all envoys by hostname. */
+export function firstPageRequest(source: ReadSource): Extract<EnvoysRequest, { type: "envoys" }> {
+  return {
+    type: "envoys",
+    bolt: null,
+    filter: allEnvoys,
+    sort: "hostname",
+    descending: false,
+    cursor: null,
+    offset: null,
+    limit: envoyPageMax,
+    at: null,
+    readPreference: { source, maxAgeMs: null, fresh: false },
+  };
+}
+
 /** Where a bolt's envoys in an answer come from: the bolt itself (`live`), the local replica (`cache`), or nowhere. */
 export type SourceKind = "live" | "cache" | "missing";
 

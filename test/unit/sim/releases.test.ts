@@ -6,8 +6,7 @@ import { whyUnavailable } from "../../../sim/releases/bundle.ts";
 import { requestOfThen } from "../../../sim/releases/orders.ts";
 import { isAboutSafety, limitationFor } from "../../../sim/releases/safety.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
-import { listRequest } from "../../../sim/scenario/steps/operator.ts";
-import { allEnvoys } from "../../../src/core/protocol/envoys.ts";
+import { firstPageRequest, allEnvoys } from "../../../src/core/protocol/envoys.ts";
 import { tempFolder } from "../../support/temp-folder.ts";
 
 const mixed = "bolts: {count: 2, release: ab8d57b0}";
@@ -57,7 +56,7 @@ test("a limitation of ab8d57b0 needs that release, and covers only its own conce
 
 test("a bolt of the earlier release is not given an option that it would overlook", () => {
   const count = { type: "envoy-counts", bolt: null, filter: allEnvoys, at: null } as const;
-  for (const known of [listRequest(null, "local"), { ...count, unserved: false }])
+  for (const known of [firstPageRequest("local"), { ...count, unserved: false }])
     expect(requestOfThen(known)).toBe(known);
   const filter = { ...allEnvoys, status: ["failed", "degraded"] } as const;
   for (const later of [

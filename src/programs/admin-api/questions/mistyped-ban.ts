@@ -13,7 +13,7 @@ import {
   tokenPatternOf,
   withoutTag,
 } from "../../../core/pattern/ephemeral.ts";
-import { allEnvoys, envoyPageMax } from "../../../core/protocol/envoys.ts";
+import { allEnvoys, firstPageRequest } from "../../../core/protocol/envoys.ts";
 import type { AskBolt } from "../server-parts.ts";
 
 /** Two digits differ when they were swapped. */
@@ -72,18 +72,7 @@ export function namesAt(ask: AskBolt): KnownNames {
       return list.type === "token-list" ? list.tokens.map(({ pattern }) => pattern) : [];
     },
     hostnames: async (hostname) => {
-      const list = await ask("local admin", {
-        type: "envoys",
-        bolt: null,
-        filter: { ...allEnvoys, hostname },
-        sort: "hostname",
-        descending: false,
-        cursor: null,
-        offset: null,
-        limit: envoyPageMax,
-        at: null,
-        readPreference: { source: "local", maxAgeMs: null, fresh: false },
-      });
+      const list = await ask("local admin", { ...firstPageRequest("local"), filter: { ...allEnvoys, hostname } });
       return list.type === "envoys" ? list.envoys.map((one) => one.hostname) : [];
     },
   };

@@ -3,7 +3,7 @@ import { isKeyBeginning } from "../../../core/fleet-model/record.ts";
 import { parseEnvoyId, type BoltId } from "../../../core/kernel/id.ts";
 import { done, refused, type Outcome } from "../../../core/kernel/refusal.ts";
 import { parseHostname, type Hostname } from "../../../core/pattern/hostname.ts";
-import { allEnvoys } from "../../../core/protocol/envoys.ts";
+import { allEnvoys, firstPageRequest } from "../../../core/protocol/envoys.ts";
 import type { NamedMachine } from "../../../core/protocol/policy.ts";
 import type { AskBolt } from "../server-parts.ts";
 
@@ -55,16 +55,9 @@ function isKey(text: string): boolean {
 async function withShortName(short: Hostname, ask: AskBolt): Promise<readonly FoundMachine[]> {
   if (short.split(".").length > 2) return [];
   const list = await ask("local admin", {
-    type: "envoys",
-    bolt: null,
+    ...firstPageRequest("fanout"),
     filter: { ...allEnvoys, hostname: `${short}.*` },
-    sort: "hostname",
-    descending: false,
-    cursor: null,
-    offset: null,
     limit: namedMax + 1,
-    at: null,
-    readPreference: { source: "fanout", maxAgeMs: null, fresh: false },
   });
   const envoys = list.type === "envoys" ? list.envoys : [];
   return envoys.map(({ hostname, envoy, bolt }) => ({ machine: { hostname, envoy, state: "enrolled" }, bolt }));

@@ -8,7 +8,7 @@ import { toMs } from "../../../core/kernel/time.ts";
 import { isEphemeral } from "../../../core/pattern/ephemeral.ts";
 import { rangeRefusal } from "../../../core/pattern/number-range.ts";
 import { crateName } from "../../../core/policy/validity.ts";
-import { envoyPageMax, type EnvoySource } from "../../../core/protocol/envoys.ts";
+import { firstPageRequest, type EnvoySource } from "../../../core/protocol/envoys.ts";
 import type { AskBolt } from "../server-parts.ts";
 import { answer, serverVerb, type CoreAnswer } from "../verb.ts";
 import { choiceOf, filters, yesNo } from "./envoys.ts";
@@ -69,15 +69,10 @@ async function pageOf(input: z.output<typeof pageInput>, user: string, ask: AskB
   const badRange = rangeRefusal(input.hostname === null ? [] : [input.hostname]);
   if (badRange !== null) throw new Refused(badRange);
   const page = await ask(user, {
-    type: "envoys",
+    ...firstPageRequest("local"),
     ...choiceOf({ ...input, at: null }),
-    sort: "hostname",
-    descending: false,
     cursor: input.cursor,
-    offset: null,
-    limit: envoyPageMax,
     omitsDisplaced: true,
-    readPreference: { source: "local", maxAgeMs: null, fresh: false },
   });
   if (page.type === "refused") throw new Refused(page.refusal);
   invariant(page.type === "envoys", "a request for envoys has another answer");

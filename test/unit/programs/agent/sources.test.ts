@@ -21,7 +21,7 @@ const text = testFile("text", "a {{ b }} {{{{\n");
 const binary = testFile("bin", "\0");
 const fileOf = ({ source }: TestFile): FileResource => a("file", { path: source.path.slice("files".length), source });
 
-/** Null: no answer. */
+/** Null: the bolt is not reached. */
 type Answering = (digest: string, from: number) => AgentReply | null;
 const sound: Answering = (digest, from) => {
   const bytes = [large, text, binary].find(({ source }) => source.digest === digest)?.bytes ?? new Uint8Array(0);
@@ -47,7 +47,7 @@ function from(
       const request = readOrThrow(decodeAgentRequest(bytes, toySignatures));
       const answer = bolts[Number(endpoint.tlsPin)] ?? silent;
       const reply = request.type === "file-part" ? answer(request.digest, request.from) : null;
-      if (reply === null) return Promise.resolve({ ok: false, why: "late", detail: "no answer in time" });
+      if (reply === null) return Promise.resolve({ ok: false, why: "unreachable", detail: "connection refused" });
       return Promise.resolve({ ok: true, reply: encodeAgentReply(reply) });
     },
   });
