@@ -119,6 +119,9 @@ export function signInProblems(
   ];
 }
 
+/** A prefix of tags, such as `v*`, is meant to end inside their names. */
+const ofTags = /:ref:refs\/tags\/|:ref_type:tag:ref:/u;
+
 /** Finds the rules that are valid, but may let in the jobs of a neighbor whose name begins like the one meant. */
 export function signInWarnings(
   { jobs }: SignInSettings,
@@ -126,7 +129,9 @@ export function signInWarnings(
 ): Problem[] {
   return jobs.flatMap(({ rules }, index) =>
     rules.flatMap(({ claims }, n) => {
-      const value = acceptedValues(claims, "sub").find((subject) => /[^:/|]\*$/u.test(subject));
+      const value = acceptedValues(claims, "sub").find(
+        (subject) => /[^:/|]\*$/u.test(subject) && !ofTags.test(subject),
+      );
       if (value === undefined) return [];
       const message = `This prefix ends inside a name, so it also matches ${value.slice(0, -1)}-other; end it at a separator such as a colon.`;
       return [problemAt(["sign_in", "jobs", index, "rules", n, "claims", "sub"], { message, value })];

@@ -108,8 +108,9 @@ function conditionOf({ change, boltName, isEntering }: ChangePreview): string {
 }
 
 function ownerRemedy({ change, boltName, unowned }: ChangePreview): string {
-  // The names that the patterns of a drained bolt match do not fall to the rest.
-  const canRestHelp = change !== "drain" || unowned.patterns.includes(restPattern.text);
+  // The names that the patterns of a drained or dead bolt match do not fall to the rest.
+  const keepsPatterns = takesBoltOut(change) && !endsMembership(change);
+  const canRestHelp = !keepsPatterns || unowned.patterns.includes(restPattern.text);
   const rest = canRestHelp ? ", or with --take-rest" : "";
   const claim = `\`vigocli spanner prepare\` with --patterns that also match them${rest}, and reload it`;
   if (!takesBoltOut(change)) return `on the bolt that is to have these names, run ${claim}`;

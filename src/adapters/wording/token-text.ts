@@ -1,6 +1,7 @@
 /** What terminal and pages say about enrollment tokens. */
 import { isEphemeralPattern } from "../../core/pattern/ephemeral.ts";
 import type { TokenLines } from "../../core/policy/token-lines.ts";
+import { isSpent } from "../../core/protocol/enrollment-tokens.ts";
 import { shortId } from "./amount-text.ts";
 
 interface Token {
@@ -20,8 +21,7 @@ export function tokenState({
 }: Token): "cancelled" | "revoked" | "used" | "open" {
   if (cancelled !== undefined) return "cancelled";
   if (isRevoked) return "revoked";
-  // An ephemeral token is never used up: its machines make room for others.
-  return (used ?? 0) >= count && !isEphemeralPattern(pattern) ? "used" : "open";
+  return isSpent({ pattern, count }, used ?? 0) ? "used" : "open";
 }
 
 /** The bolts in `missing` did not answer, and may have counted further uses. */

@@ -1,6 +1,7 @@
 /** Requests of operators about enrollment tokens, and the answers. */
 import type { BoltEndpoint, SignedEnrollmentToken } from "../fleet-model/statement.ts";
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
+import { isEphemeralPattern } from "../pattern/ephemeral.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { Gone } from "./unserved.ts";
 import type { TokenLines } from "../policy/token-lines.ts";
@@ -213,3 +214,8 @@ export const enrollmentTokenLimits = {
   /** Unexpired revoked tokens of one bolt, which are listed in its PROFILE. */
   revoked: 128,
 } as const;
+
+/** A token with {id} is never spent: its machines make room for others. */
+export function isSpent({ pattern, count }: Pick<IssuedEnrollmentToken, "pattern" | "count">, used: number): boolean {
+  return used >= count && !isEphemeralPattern(pattern);
+}

@@ -216,7 +216,7 @@ export function nothingToRenew(text: string, silent: readonly string[]): Refusal
     code: "VOUCHER_UNKNOWN",
     message: `No enrollment token with this id is known here${away}.`,
     value: text,
-    next: "see vigocli envoys token list. If the token ended when its server founded or joined a spanner, renew it on that server",
+    next: "see vigocli envoys token list. If the token has expired, use vigocli envoys token create. If it ended when its server founded or joined a spanner, renew it on that server",
   };
 }
 

@@ -13,7 +13,8 @@ import {
   usesText,
 } from "../../../adapters/wording/token-text.ts";
 import { quoted } from "../../../core/kernel/text.ts";
-import { parsePattern } from "../../../core/pattern/glob.ts";
+import { matchesText, parsePattern } from "../../../core/pattern/glob.ts";
+import { restPattern } from "../../../core/roster/rest.ts";
 import { overlap } from "../../../core/pattern/overlap.ts";
 import { askStatus } from "../members/status.ts";
 import { wallText } from "../../../core/kernel/time.ts";
@@ -303,7 +304,10 @@ function termsOf(signed: SignedEnrollmentToken): NonNullable<VerbInput<"token-re
   return { id: enrollmentTokenId(signed), issuer, pattern, count, expiresMs };
 }
 
-/** The names of the bolts whose patterns share a hostname with this one; null outside a spanner, or if unknown. */
+/**
+ * The names of the bolts whose patterns share a hostname with this one, and of the one that takes the rest if an example
+ * falls to it. Null outside a spanner, or if unknown.
+ */
 async function ownersOf(session: Session, pattern: string): Promise<readonly string[] | null> {
   const status = await askStatus(session).catch(refusalIn);
   const wanted = parsePattern(pattern);
@@ -312,8 +316,10 @@ async function ownersOf(session: Session, pattern: string): Promise<readonly str
     const claimed = parsePattern(text);
     return claimed.ok && overlap(wanted.value, claimed.value) !== undefined;
   };
-  const owners = status.bolts.filter(({ patterns }) => patterns.some(isShared));
-  return (owners.length > 0 ? owners : status.bolts.filter(({ takesRest }) => takesRest)).map(({ name }) => name);
+  const example = overlap(wanted.value, restPattern) ?? "";
+  const hasRest = !status.bolts.some(({ patterns }) => patterns.some((text) => matchesText(text, example)));
+  const owners = status.bolts.filter(({ patterns, takesRest }) => patterns.some(isShared) || (takesRest && hasRest));
+  return owners.map(({ name }) => name);
 }
 
 function countIn(text: string, command: string): number {

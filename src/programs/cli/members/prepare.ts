@@ -169,7 +169,7 @@ interface ChangedFile {
   readonly file: string;
   readonly text: string;
   readonly isChanged: boolean;
-  /** The config that the text gives. */
+  /** The config that the text gives, with the folders that `--data-dir` has moved. */
   readonly bolt: ServerConfig;
   /** What `config validate` says of the settings that this command leaves as they are. */
   readonly mistakes: readonly Problem[];
@@ -199,7 +199,8 @@ function changedFile({ options, host }: Session, config: ServerConfig, settings:
   const wrong = read.ok ? read.lintWarnings.find(({ path }) => keys.some((key) => path.startsWith(key))) : undefined;
   if (read.ok && wrong === undefined) {
     const mistakes = [...read.lintWarnings, ...read.warnings];
-    return { file, text, isChanged: text !== before, bolt: read.config, mistakes };
+    const bolt = { ...read.config, dataDir: config.dataDir, tls: config.tls };
+    return { file, text, isChanged: text !== before, bolt, mistakes };
   }
   // The cause is an option, so a line of the unwritten text would tell nothing.
   const { path = "", message = "", value = "" } = (read.ok ? wrong : read.problems[0]) ?? {};

@@ -26,7 +26,8 @@ export class Preview implements Warned {
     const says = `the server did not say what ends with the bolt (${answer.code})`;
     const next = "look at vigocli envoys token list, vigocli spanner route pins and vigocli auth token list";
     // Before a change that cannot be undone, silence would pass for a promise that nothing is lost.
-    return new Preview(session, endsMembership(input.change) ? [{ about: "unknown", says, next, names: [] }] : []);
+    const isOwed = endsMembership(input.change) && answer.code !== "BOLT_UNKNOWN" && answer.code !== "BOLT_AMBIGUOUS";
+    return new Preview(session, isOwed ? [{ about: "unknown", says, next, names: [] }] : []);
   }
 
   /** Prints the warnings now if the command is about to ask a person. Otherwise a refusal is all that it prints. */

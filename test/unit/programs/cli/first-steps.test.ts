@@ -23,6 +23,18 @@ test("a new token says how many bolts count it, and warns if none owns its hostn
   expect(err).toMatch(/--token-file token.txt && systemctl start vigo\n.* --token-file token.txt\n/u);
 });
 
+test("a new token counts the bolt that takes the rest, unless a pattern has all its names", async () => {
+  const harness = new Harness("east", "west");
+  const east = harness.bolt("east", { patterns: [], takesRest: true });
+  harness.bolt("west", { patterns: ["db*.example.com"] });
+  harness.link();
+  const api = new HarnessApi(harness, east);
+  const said = async (pattern: string) => (await api.cli(`envoys token create ${pattern} --count 50`)).err;
+  expect(await said("*.example.com")).toContain("50 machines at each of the 2 bolts");
+  expect(await said("db1*.example.com")).toContain("50 machines, until");
+  expect(await said("web*.example.com")).not.toContain("no bolt's");
+});
+
 test("a token at its count is listed as used, and the filters of earlier releases still find it", async () => {
   const terms = { id: "ab".repeat(32), pattern: "a.test", count: 1, madeMs: 0, expiresMs: 1, isRevoked: false };
   const tokens = [{ ...terms, issuer: east, issuerName: "east", used: 1 }];

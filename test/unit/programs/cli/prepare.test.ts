@@ -50,6 +50,16 @@ test("one command licenses a server and sets spanner mode, and a second run chan
   expect(readdirSync(at("data/license"))).toEqual(["authority.pub", "own-east-1.lic"]);
 });
 
+test("with --data-dir the license is for the certificates there, and the folder in server.yaml is left alone", async () => {
+  const { at, cli } = await server();
+  renameSync(at("data"), at("moved"));
+  expect((await cli(`${withKey} --config server.yaml --data-dir moved`)).code).toBe(0);
+  expect((await cli("license status --config server.yaml --data-dir moved")).out).toMatch(
+    /own-east-1 +commercial.*in force/u,
+  );
+  expect(existsSync(at("data"))).toBe(false);
+});
+
 test.each([
   [prepare, 4, "get authority.key from whoever runs the spanner"],
   [`${withKey} --dry-run`, 0, "nothing was changed"],

@@ -65,6 +65,14 @@ test.each(commands)("spanner %s works at a server that has no preview", async (l
   expect([code, err.includes("did not say what ends")]).toEqual([0, /leave|remove/u.test(line)]);
 });
 
+test("a mistyped bolt is not said to lack a preview", async () => {
+  const unknown = json({ type: "refused", refusal: { code: "BOLT_UNKNOWN", message: "No such bolt." }, row: null });
+  const host = { canConfirm: true, confirm: async () => true };
+  const { err } = await spanner("bolt remove wset", (verb) => (verb === "status" ? statusAnswer() : unknown), host);
+  expect(err).toContain("BOLT_UNKNOWN");
+  expect(err).not.toContain("did not say");
+});
+
 test.each(commands)("a refusal of spanner %s is all that stderr has with JSON", async (line) => {
   const busy = json({ type: "refused", refusal: { code: "BUSY", message: "Not now." }, row: null });
   const refusing: Answers = (verb, input) => (verb === "preview" ? answers([warning])(verb, input) : busy);

@@ -106,7 +106,7 @@ export function makeEnrollmentToken(
   const bolts = endpoints.map(({ bolt }) => shortKeyOf(bolt));
   const terms = { id, genesis, pattern: token.pattern, count, madeMs: world.wallMs, expiresMs, bolts };
   // The token is added before it is stored, so that the write of another one made meanwhile includes both.
-  room.tokens = [...endedTokens(room, world), ...rememberedTokens(room, world), { ...terms, isRevoked: false }];
+  room.tokens = [...heldTokens(room, world), { ...terms, isRevoked: false }];
   room.unsignedTokens.add(id);
   ctx.store([tokensSetting(room)], [{ type: "enrollment-token", token }], {
     type: "enrollment-token",
@@ -240,6 +240,12 @@ export function rememberedTokens(room: EnvoysRoom, world: World): readonly KeptE
   return room.tokens.filter((one) => open.has(one) || kept.has(one));
 }
 
+/** What stays of the list when it is stored. */
+function heldTokens(room: EnvoysRoom, world: World): KeptEnrollmentToken[] {
+  const held = new Set([...endedTokens(room, world), ...rememberedTokens(room, world)]);
+  return room.tokens.filter((one) => held.has(one));
+}
+
 function issuedOf({
   id,
   pattern,
@@ -357,7 +363,7 @@ function storeRevoked(
   if (isFull) return logRevocation(room, { call: caller.call, isOnlyLogged: true }, answer, ctx);
   // A token that is revoked already is stored again, because the first write may not be on disk yet.
   const revoked = { ...token, isRevoked: true };
-  const held = [...endedTokens(room, world), ...rememberedTokens(room, world)];
+  const held = heldTokens(room, world);
   const isKnown = held.some(({ id }) => id === token.id);
   const isNew = !held.some((one) => one.id === token.id && one.isRevoked);
   room.tokens = isKnown ? held.map((one) => (one.id === token.id ? revoked : one)) : [...held, revoked];

@@ -31,7 +31,7 @@ import { isMemberKey, keepersOf } from "../../keepers.ts";
 import { whyNoWrites } from "../../storage.ts";
 import { replaces, spentUses, usesAtPartners } from "../removals/token-uses.ts";
 import type { EnvoysContext, EnvoysRoom, TokenNotes } from "../state.ts";
-import { firstListed, openTokens, copiedTokens, tokensSetting } from "./token-store.ts";
+import { expiredLastOfGroups, firstListed, openTokens, copiedTokens, tokensSetting } from "./token-store.ts";
 import { wholeUpTo } from "../../copy-keeper.ts";
 
 const timeout = ofMs(5_000);
@@ -238,7 +238,8 @@ function recall(room: EnvoysRoom, notes: readonly TokenNote[], ctx: EnvoysContex
 }
 
 /** Stores the notes that are news, and returns them. Those that a failed disk misses are told again on the next stream. */
-function keep({ tokenNotes: { byId } }: EnvoysRoom, notes: readonly TokenNote[], ctx: EnvoysContext): TokenNote[] {
+function keep(room: EnvoysRoom, notes: readonly TokenNote[], ctx: EnvoysContext): TokenNote[] {
+  const { byId } = room.tokenNotes;
   const { wallMs } = ctx.world;
   const news: TokenNote[] = [];
   for (const note of notes.filter(({ expiresMs }) => expiresMs > wallMs)) {
@@ -252,7 +253,8 @@ function keep({ tokenNotes: { byId } }: EnvoysRoom, notes: readonly TokenNote[],
       news.push(note);
   }
   if (news.length === 0) return news;
-  for (const [id, { expiresMs }] of byId) if (expiresMs <= wallMs) byId.delete(id);
+  const renewable = expiredLastOfGroups(room, [...byId.values()], wallMs);
+  for (const [id, note] of byId) if (note.expiresMs <= wallMs && !renewable.has(note)) byId.delete(id);
   for (const [id, { heir }] of byId) if (byId.size > enrollmentTokenLimits.kept && heir === null) byId.delete(id);
   for (const id of byId.keys()) if (byId.size > enrollmentTokenLimits.kept) byId.delete(id);
   const saved = [...byId.values()].map((note): SavedNote => {

@@ -3,7 +3,7 @@
  * script, where nobody looks at them until a new machine is refused. A token for one machine or for a few days is made
  * for an occasion, and is meant to end. A group that has machines is watched whatever its token is (group-tokens.ts).
  */
-import type { IssuedEnrollmentToken } from "../../../protocol/enrollment-tokens.ts";
+import { isSpent, type IssuedEnrollmentToken } from "../../../protocol/enrollment-tokens.ts";
 import type { World } from "../../context.ts";
 import { spentUses } from "../removals/token-uses.ts";
 import type { EnvoysRoom } from "../state.ts";
@@ -11,7 +11,7 @@ import { isRevoked } from "./enrollment-tokens.ts";
 import { tokensByGroup } from "./group-tokens.ts";
 import { inheritedTokens } from "./kept-tokens.ts";
 import { openTokens } from "./token-store.ts";
-import { isEphemeralPattern, withoutTag } from "../../../pattern/ephemeral.ts";
+import { withoutTag } from "../../../pattern/ephemeral.ts";
 
 const occasionMaxMs = 7 * 86_400_000;
 
@@ -26,12 +26,12 @@ export function lastingTokens(room: EnvoysRoom, world: World): IssuedEnrollmentT
   const own = openTokens(room, world).filter(({ issuer }) => issuer === undefined);
   const inherited = inheritedTokens(room, world).map((note) => ({ ...note, isRevoked: false }));
   for (const token of [...inherited, ...own].reverse()) {
-    const { id, count, expiresMs } = token;
+    const { id, expiresMs } = token;
     const pattern = withoutTag(token.pattern);
     if (isForOccasion(token)) continue;
     if (expiresMs <= (byPattern.get(pattern)?.expiresMs ?? 0)) continue;
-    const isSpent = !isEphemeralPattern(pattern) && spentUses(room, token, world) >= count;
-    if (!isSpent && !token.isRevoked && !isRevoked(room, id, world)) byPattern.set(pattern, token);
+    if (isSpent(token, spentUses(room, token, world))) continue;
+    if (!token.isRevoked && !isRevoked(room, id, world)) byPattern.set(pattern, token);
   }
   if (byPattern.size === 0) return [];
   const groups = tokensByGroup(room, world);

@@ -1,6 +1,7 @@
 /**
  * Renews an enrollment token: makes a new one here, for the same hostnames, count and lifetime. The old one may be of
- * any bolt and in any state, and is left as it is. A token with {id} gets a new tag, and stays of the same group.
+ * any bolt, revoked or spent, and is left as it is. A token with {id} gets a new tag, and stays of the same group. Of
+ * expired tokens, only the last of a group that has machines here is sure to be known.
  */
 import type { EnrollmentTokenList, RenewToken } from "../../../protocol/enrollment-tokens.ts";
 import type { CallId } from "../../context.ts";

@@ -11,7 +11,7 @@ import {
   textForm,
 } from "../../../kernel/json-form.ts";
 import { jsonSetting, settingNames } from "../../../kernel/stored-settings.ts";
-import { isEphemeralPattern } from "../../../pattern/ephemeral.ts";
+import { isEphemeralPattern, withoutTag } from "../../../pattern/ephemeral.ts";
 import type { World } from "../../context.ts";
 import type { EnvoysRoom, KeptEnrollmentToken } from "../state.ts";
 
@@ -63,10 +63,27 @@ export function openTokens({ tokens }: EnvoysRoom, { wallMs, roster }: World): r
   return tokens.filter(({ expiresMs, genesis = current }) => expiresMs > wallMs && genesis === current);
 }
 
-/** The tokens that ended when this server entered its spanner. They are kept until they expire, to be renewed. */
-export function endedTokens({ tokens }: EnvoysRoom, { wallMs, roster }: World): readonly KeptEnrollmentToken[] {
+/** The tokens that are kept to be renewed: those that ended when this server entered its spanner, and the last of a group. */
+export function endedTokens(room: EnvoysRoom, { wallMs, roster }: World): readonly KeptEnrollmentToken[] {
   const current = roster.view().genesis;
-  return tokens.filter(({ expiresMs, genesis = current }) => expiresMs > wallMs && genesis !== current);
+  const own = room.tokens.filter(({ issuer }) => issuer === undefined);
+  const last = expiredLastOfGroups(room, own, wallMs);
+  return room.tokens.filter((one) => last.has(one) || (one.expiresMs > wallMs && (one.genesis ?? current) !== current));
+}
+
+/** For each group that has machines here and only expired tokens among these, the one that expired last. */
+export function expiredLastOfGroups<Token extends Pick<KeptEnrollmentToken, "pattern" | "expiresMs">>(
+  { ephemeral }: EnvoysRoom,
+  tokens: readonly Token[],
+  wallMs: number,
+): Set<Token> {
+  const inOrder = tokens.filter(({ pattern }) => isEphemeralPattern(pattern)).sort((a, b) => a.expiresMs - b.expiresMs);
+  const last = new Map(inOrder.map((token) => [withoutTag(token.pattern), token]));
+  const expired = [...last].filter(([, { expiresMs }]) => expiresMs <= wallMs);
+  if (expired.length === 0) return new Set();
+  const patterns = new Set([...ephemeral.machines.values()].map(({ pattern }) => pattern));
+  const groups = new Set([...patterns].map(withoutTag));
+  return new Set(expired.flatMap(([group, token]) => (groups.has(group) ? [token] : [])));
 }
 
 /** At most `most` of the first tokens, in their order. Those for single machines must not push out that of a group. */

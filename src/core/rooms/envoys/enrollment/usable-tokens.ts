@@ -1,6 +1,5 @@
 /** Lists the enrollment tokens that would let a machine in, as far as this bolt knows without asking another. */
-import { isEphemeralPattern } from "../../../pattern/ephemeral.ts";
-import type { TokenNote } from "../../../protocol/enrollment-tokens.ts";
+import { isSpent, type TokenNote } from "../../../protocol/enrollment-tokens.ts";
 import type { UsableToken } from "../../../protocol/server-changes.ts";
 import type { World } from "../../context.ts";
 import { isMemberKey } from "../../keepers.ts";
@@ -16,7 +15,6 @@ export function usableTokens(room: EnvoysRoom, world: World, isWanted: (token: T
     const holder = heirOf(note, world) ?? issuer;
     if (!isMemberKey(holder, world) || isRevoked(room, id, world) || room.ledger.log.hasBan(pattern)) return [];
     const used = spentUses(room, { id: usesIdOf(note), count }, world);
-    const isSpent = used >= count && !isEphemeralPattern(pattern);
-    return isSpent ? [] : { id, pattern, count, madeMs, expiresMs, bolts, holder, used };
+    return isSpent(note, used) ? [] : { id, pattern, count, madeMs, expiresMs, bolts, holder, used };
   });
 }

@@ -22,7 +22,7 @@ import { isStandalone, type Member } from "../../../roster/view.ts";
 import type { World } from "../../context.ts";
 import { patternsRefusal } from "../../membership/claim-check.ts";
 import { hasInheritedPatterns } from "../../membership/claim.ts";
-import { strandedMachines, type Sightings } from "./stranded-machines.ts";
+import { livingBolts, strandedMachines, type Sightings } from "./stranded-machines.ts";
 import { harmedTokens, isWatched, narrowTokens, withListed } from "./tokens.ts";
 import { nothingUnowned, unownedAfter, unownedNow, type Supposed } from "./unowned.ts";
 
@@ -158,12 +158,6 @@ function noCost(change: ServerChange, world: World): ChangePreview {
 function* known(preview: ChangePreview): Sliced<ChangePreview> {
   yield;
   return preview;
-}
-
-/** The members that are not declared dead. */
-function livingBolts({ roster }: World, except: BoltId | null): Set<BoltId> {
-  const { members, fenced } = roster.view();
-  return new Set(members.flatMap(({ id }) => (id === except || fenced.has(id) ? [] : id)));
 }
 
 /** Those of them that are not drained either. A drained bolt may be switched off at any time. */

@@ -90,3 +90,9 @@ function admittedMs(bolt: BoltId, { roster }: World): number {
   const row = bolt === founder ? undefined : byId.get(bolt)?.admittedBy;
   return row === undefined ? 0 : (roster.get(row)?.message.wallMs ?? 0);
 }
+
+/** The members that have not been declared dead. */
+export function livingBolts({ roster }: World, except: BoltId | null): Set<BoltId> {
+  const { members, fenced } = roster.view();
+  return new Set(members.flatMap(({ id }) => (id === except || fenced.has(id) ? [] : id)));
+}

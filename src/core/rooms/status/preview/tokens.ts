@@ -4,13 +4,18 @@
  */
 import type { BoltId } from "../../../kernel/id.ts";
 import { isEphemeralPattern, withoutTag } from "../../../pattern/ephemeral.ts";
-import { enrollmentTokenLimits, shortKeyOf, type UsedEnrollmentToken } from "../../../protocol/enrollment-tokens.ts";
+import {
+  enrollmentTokenLimits,
+  isSpent,
+  shortKeyOf,
+  type UsedEnrollmentToken,
+} from "../../../protocol/enrollment-tokens.ts";
 import type { ChangePreview, PreviewedToken, UsableToken } from "../../../protocol/server-changes.ts";
 import { boltNamed, nameOf } from "../../../roster/names.ts";
 import type { World } from "../../context.ts";
 import { endpointsOf } from "../../envoys/check-in/endpoints.ts";
 import { isForOccasion } from "../../envoys/enrollment/lasting-tokens.ts";
-import type { Remaining } from "./stranded-machines.ts";
+import { livingBolts, type Remaining } from "./stranded-machines.ts";
 
 /** The tokens that this bolt knows, corrected and completed by what all bolts have listed. */
 export function withListed(
@@ -21,9 +26,8 @@ export function withListed(
   const byId = new Map(known.map((token) => [token.id, token]));
   for (const { id, pattern, count, madeMs, expiresMs, bolts, issuer, heir, used, isRevoked } of listed) {
     const holder = (heir === undefined ? undefined : boltNamed(heir, roster.view())) ?? issuer;
-    const isSpent = !isEphemeralPattern(pattern) && (used ?? 0) >= count;
     const terms = { id, pattern, count, madeMs, expiresMs, bolts: bolts ?? byId.get(id)?.bolts };
-    if (isRevoked || isSpent) byId.delete(id);
+    if (isRevoked || isSpent(terms, used ?? 0)) byId.delete(id);
     else byId.set(id, { ...terms, holder, used: used ?? 0 });
   }
   return [...byId.values()];
@@ -60,8 +64,7 @@ export function isWatched(token: Pick<UsableToken, "pattern" | "count" | "madeMs
  */
 export function narrowTokens(world: World, tokens: readonly UsableToken[]): PreviewedToken[] {
   if (tokens.length === 0) return [];
-  const { members, fenced } = world.roster.view();
-  const living = new Set(members.flatMap(({ id }) => (fenced.has(id) ? [] : shortKeyOf(id))));
+  const living = new Set([...livingBolts(world, null)].map(shortKeyOf));
   const countOf = (keys: readonly string[]): number => keys.filter((key) => living.has(key)).length;
   const fresh = countOf(endpointsOf(world, enrollmentTokenLimits.bolts).map(({ bolt }) => shortKeyOf(bolt)));
   return [...newestByPattern(tokens).values()]

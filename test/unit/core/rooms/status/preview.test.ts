@@ -81,6 +81,15 @@ test("GR-7 every bolt warns of a machine without an owner, until it has one or i
   expect(warned(played([...steps, "at: 20s, do: claim, bolt: b2, patterns: [db*.b1.example.com]"]), "b1")).toEqual([]);
 });
 
+test("GR-7 the rest is advised only where the names would fall to it", () => {
+  const verdict = played([found, admit("1s", "b2, b3")]);
+  const advises = (change: ServerChange): boolean => {
+    const answer = askSim(verdict, "b2", { type: "preview", change, bolt: "b1", patterns: null, listed: [] });
+    return answer.type === "preview" && previewWarnings(answer.preview).some(({ next }) => next.includes("take-rest"));
+  };
+  expect((["drain", "takeover", "remove"] as const).map(advises)).toEqual([false, false, true]);
+});
+
 test("GR-7 a drain spares groups and pins, a successor spares all names, and a leave spares none", () => {
   const steps = [
     found,

@@ -75,6 +75,7 @@ test.each([
   ["organization:acme-*", ["This prefix ends inside a name"]],
   ["organization:acme:*", []],
   ["repo:acme/*", []],
+  ["repo:acme/site:ref:refs/tags/v*", []],
 ])("a viewer's rule on %s is valid, with the warnings %j", (sub, said) => {
   const section = jobs("other", {}, { rules: [{ name: "ci", role: "viewer", claims: { sub } }] });
   expect(
