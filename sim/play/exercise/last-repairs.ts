@@ -85,16 +85,23 @@ function mendPolicy(exercise: Exercise): void {
     authorsOf(scene.world).listOf(server.servedPolicy()?.signing?.lists.at(-1));
   // An owner whose new list was pinned, and whose release of it was refused, repeats the command.
   const stuck = members.find((one) => lacksRelease(one, scene));
-  if (stuck !== undefined) {
-    exercise.order({ do: "set-authors", on: stuck.name, keys: ["anna", "bob"], need: 1, anew: true });
-    exercise.await(() => (lacksRelease(stuck, scene) ? `${stuck.name} does not serve its new list of authors` : null));
-  }
+  if (stuck !== undefined) beginListAnew(exercise, stuck);
   const signers = members.filter((one) => (listAt(one)?.need ?? 0) > 0);
   const [signer] = bestPublishers(signers, members);
+  // `policy.accept` has kept a later list from the signer. No reset takes the other bolts back to the one that it replaced.
+  const earlierLists = members.flatMap((one) => one.servedPolicy()?.signing?.lists.slice(0, -1) ?? []);
+  if (signer !== undefined && earlierLists.some((list) => authorsOf(scene.world).listOf(list) === listAt(signer)))
+    beginListAnew(exercise, signer);
   const others = signer === undefined ? [] : members.filter((one) => listAt(one) !== listAt(signer));
   if (others.length > 0)
     publish(exercise, signer, () => others.forEach(({ name: on }) => exercise.play({ do: "reset-authors", on })));
   else if (scene.world.harms.all.length > 0) publish(exercise);
+}
+
+function beginListAnew(exercise: Exercise, server: SimProcess): void {
+  const { scene } = exercise.spanner;
+  exercise.order({ do: "set-authors", on: server.name, keys: ["anna", "bob"], need: 1, anew: true });
+  exercise.await(() => (lacksRelease(server, scene) ? `${server.name} does not serve its new list of authors` : null));
 }
 
 /** Whether the last list that was pinned at this server is in none of the releases that it serves. */
