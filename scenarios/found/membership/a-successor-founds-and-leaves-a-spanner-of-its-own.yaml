@@ -14,6 +14,10 @@ steps:
   - {at: 5m2s, do: admit, bolts: b5, by: b3}
   - {at: 5m22s, do: remove, on: b3, bolt: b2, recovery: true}
   - {at: 5m52s, fault: stop, bolt: b2}
+  - {at: 5m54s, fault: restart, bolt: b1}
+  - {at: 5m54s, fault: restart, bolt: b3}
+  - {at: 5m54s, fault: restart, bolt: b4}
   - {at: 5m57s, do: repair, activate: true}
   - {at: 6m12s, do: repair, activate: true}
   - {at: 6m27s, do: repair, activate: true}
+exercise: [repair, doctor]

@@ -75,6 +75,7 @@ class Watched {
   oldCheckIns: number | null = null;
   /** Whether its present run makes such a change. */
   isChanging = false;
+  hasAuthors = false;
 }
 
 export class Guards implements Judge {
@@ -100,6 +101,9 @@ export class Guards implements Judge {
     this.#watched.set(course, watched);
     const { nowUs } = this.#around;
     if (act === "starts") Object.assign(watched, { startedUs: nowUs, trialsUs: [] });
+    // Its first authors end a guard that they have not signed, so the change needs no proof any more.
+    if (envoy.authors !== null && !watched.hasAuthors)
+      Object.assign(watched, { hasAuthors: true, isChanging: false, oldCheckIns: null });
     this.#judgeConnection(course, watched, act, message);
     if (act === "is answered") Object.assign(watched, { heardUs: nowUs, trials: 0 });
     if (act === "is answered" && message?.type === "policy")

@@ -75,9 +75,10 @@ export function repairMember(server: SimProcess, status: StatusReport, activates
   if (sending?.isSynchronous === true && isAway) simulator.reload(server.name, undefined, { sync: "none" });
 }
 
-/** A joiner that never got its answer may have founded a spanner since. */
+/** A joiner that never got its answer may have founded a spanner since, and may even have left that. */
 function isOfAnotherSpanner(server: SimProcess, { genesis }: StatusReport): boolean {
-  return server.status()?.phase === "member" && server.status()?.genesis !== genesis;
+  const own = server.status();
+  return (own?.phase === "member" || own?.phase === "left") && own.genesis !== genesis;
 }
 
 /** A server that has not listened for long enough says when to come back, and the operator does so once. */
