@@ -180,10 +180,12 @@ export class Tokens {
     const token = this.byId.get(idOf(request.token));
     if (token === undefined || (code !== "VOUCHER_REFUSED" && code !== "VOUCHER_EXPIRED")) return;
     const { pattern, expiresMs, count } = token.signed.message;
+    const renamesEphemeral = request.renames !== undefined && machine.envoy.isEphemeral;
     const isRight =
       code === "VOUCHER_EXPIRED"
         ? clocks.latestOfAllMs() >= expiresMs
         : !isFor(pattern, request.hostname) ||
+          renamesEphemeral ||
           machines.isSample() ||
           this.mayBeRevoked(token) ||
           this.mayBeVoid(token) ||
