@@ -139,7 +139,7 @@ export function unconfirmedHere(room: EnvoysRoom, most: number, world: World, te
   return found;
 }
 
-/** Whether some member has taken the agent over, under any hostname, since it showed this placement here. */
+/** Whether some member has taken the agent over, under any hostname, or removed it, since it showed this placement here. */
 function isServedAbove(
   { ledger }: EnvoysRoom,
   waiting: Omit<EnvoyLocation, "state" | "placedBy">,
@@ -149,7 +149,9 @@ function isServedAbove(
   const key = world.machines.rowOf(waiting.envoy)?.row ?? waiting;
   const rows = members.flatMap(({ id }) => world.locationsFrom(id, key));
   const served = [ledger.receiptOf(waiting.envoy)?.message ?? [], rows.filter(({ state }) => state === "held")].flat();
-  return served.some(({ placement }) => comparePlacements(placement, waiting.placement) > 0);
+  const removed = ledger.log.removalsOf(waiting.envoy).flatMap((one) => (isUndone(one, world) ? [] : one.last));
+  const placements = [...served.map(({ placement }) => placement), ...removed];
+  return placements.some((placement) => comparePlacements(placement, waiting.placement) > 0);
 }
 
 function isNamed({ envoy, hostname }: FleetKey, text: string): boolean {

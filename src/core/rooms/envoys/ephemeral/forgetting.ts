@@ -232,6 +232,7 @@ export function onForgotten(room: EnvoysRoom, { envoys, forNewcomer }: Forgotten
     room.factsPace,
     room.ahead,
     room.duplicates,
+    room.unconfirmed,
     room.moves.refused,
     room.removals.overruled,
     room.absent.heard,
