@@ -38,8 +38,10 @@ export function onRemovalShown(
 export function reviewShownRemoval({ state }: GossipRoom, ctx: GossipContext, reconciled?: BoltId): void {
   const shown = state.shownRemoval;
   if (shown === undefined) return;
+  const effect = effectOf(shown, ctx.world);
   const isDenied = reconciled !== undefined && witnessesOf(shown, ctx.world.roster).includes(reconciled);
-  if (!isDenied && effectOf(shown, ctx.world) !== null) return;
+  // Members go through an exchange with an orphaned bolt as with any stranger, so that denies nothing.
+  if (effect === "orphaned" || (effect === "removed" && !isDenied)) return;
   delete state.shownRemoval;
   save("", ctx);
 }
