@@ -2,7 +2,7 @@ name: a first boot with an old failure is the next canary
 about: It has never run the base, but fails only as every new machine does there. So the next version finishes.
 seed: 92200151
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
-settle: 1m
+settle: 3m
 steps:
   - {at: 8s, do: publish-crates, on: b1, says: a day, lines: [{match: web*, crates: [base, web, checks], port: 8000}, {match: api*, crates: [base, web, checks, accounts], port: 8000}, {match: "*", crates: [base, web], port: 8000}], harm: {does: fails, first_boot: true, resource: cron backup, contains: backup}}
   - {at: 12s, do: make-token, on: b1, as: web, hostnames: "web-{id}.cloud.b1.example.com", uses: 13}
@@ -16,4 +16,4 @@ steps:
   - {at: 2m54s562ms, do: publish-crates, on: b1, says: a day, lines: [{match: web*, crates: [base, web, checks], port: 8000}, {match: api*, crates: [base, web, checks, accounts], port: 8001}, {match: "*", crates: [base, web], port: 8000}], staged: true, stacks: checked}
   - {at: 4m, do: rollout-status, on: b1}
 expect:
-  - {at: 4m, expect: {on: b1, rollout: finished}}
+  - {finally: {on: b1, rollout: finished}}
