@@ -11,9 +11,10 @@ steps:
   - {at: 1m, do: publish-crates, on: b1, says: at 1m, lines: [{match: web1.b1.example.com, crates: [accounts, tools, web, base], port: 81}, {match: "*", crates: [base, web]}], without: ["line /etc/hosts: 127.0.0.1 web", file /etc/db.tuning, file /etc/db.pass], edition: 2}
   - {at: 1m1s500ms, do: publish-crates, on: b1, says: at 1m bad, lines: [{match: web1.b1.example.com, crates: [accounts, tools, web, base], port: 81}, {match: "*", crates: [base, web]}], without: ["line /etc/hosts: 127.0.0.1 web", file /etc/db.tuning, file /etc/db.pass], edition: 2}
   - {at: 1m2s, do: roll-back-by, on: b4, versions: 1}
-  - {at: 1m3s182ms, fault: disk-slow, bolt: b2, by: 100ms, until: 1m6s182ms}
+  - {at: 1m3s182ms, fault: disk-slow, bolt: b2, by: 1s, until: 1m6s182ms}
   - {at: 1m3s182ms, do: publish-crates, on: b3, says: at 1m3s182ms, lines: [{match: "*", crates: [assets]}], without: [], edition: 37}
-  - {at: 1m3s192ms, do: reassign, on: b3, envoy: web1.b3.example.com, from: b3, to: b2}
+  - {at: 1m3s183ms, do: reassign, on: b3, envoy: web1.b3.example.com, from: b3, to: b2}
+  - {at: 1m3s230ms, do: push, on: b3, bolt: b3}
   - {at: 3m16s, do: repair, activate: true}
   - {at: 3m31s, do: repair, activate: true}
   - {at: 3m46s, do: repair, activate: true}

@@ -9,6 +9,7 @@ steps:
   - {at: 38s, fault: agent-crash, envoys: web1.b1.example.com, until: 3m40s}
   - {at: 1m26s, do: drain, on: b1, bolt: b1, to: b4}
   - {at: 1m35s, do: drain, on: b4, bolt: b4, to: b3}
+  - {at: 3m2s, do: drain-order, on: b3, bolt: b1, order: resume}
   - {at: 4m40s, do: drain-order, on: b1, bolt: b4, order: activate}
   - {at: 4m45s, do: repair, activate: false}
 expect:
