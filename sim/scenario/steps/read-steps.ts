@@ -16,7 +16,7 @@ import { epochMs } from "../../world/clock.ts";
 import { givenAs } from "../../world/order-words.ts";
 import { moment, name, names, span } from "../fields.ts";
 import { tamperings, tamperWithJournal } from "../journal-tampering.ts";
-import { type Simulator } from "./operator.ts";
+import type { Simulator } from "./operator.ts";
 import { on, simulatedStep, stepKind } from "./step.ts";
 
 const notReal = "Only the simulator knows what a true answer is; use list-envoys.";

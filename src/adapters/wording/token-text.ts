@@ -1,5 +1,4 @@
 /** What terminal and pages say about enrollment tokens. */
-import { isEphemeralPattern } from "../../core/pattern/ephemeral.ts";
 import type { TokenLines } from "../../core/policy/token-lines.ts";
 import { isSpent } from "../../core/protocol/enrollment-tokens.ts";
 import { shortId } from "./amount-text.ts";
