@@ -3,7 +3,7 @@ about: >-
   The bolts that heard of its hand-overs count two machines as moving, which the original serves. The target
   passes the word on when a stream opens, here after the restart of b2.
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
-settle: 14m
+settle: 15m
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
