@@ -31,8 +31,7 @@ export function isOnRecord(server: SimProcess, { id }: SimEnvoy): boolean {
 
 /** Whether a server has the machine only from a peer's copy of its fleet. */
 export function isTakenBack(server: SimProcess, { id }: SimEnvoy): boolean {
-  const entry = server.bolt()?.ledger.get(id);
-  return entry !== undefined && isRemembered(entry);
+  return isRemembered(server.bolt()?.ledger.get(id));
 }
 
 /** These outlast a machine on purpose, and have bounds: who has vanished, waited to be admitted, moved, or was upgraded. */

@@ -325,3 +325,8 @@ outcomes:
     in: src/core/rooms/license/licensing.ts
     replace: world.counters.envoys - this.#envoys.signedOff()
     with: world.counters.envoys
+  the-last-token-of-a-group-is-dropped:
+    bug: A new token makes a bolt drop every expired one, also the last of a group that has machines there.
+    in: src/core/rooms/envoys/enrollment/token-store.ts
+    replace: token.expiresMs <= wallMs && groups.has(group)
+    with: token.expiresMs <= wallMs && groups.has(group) && false

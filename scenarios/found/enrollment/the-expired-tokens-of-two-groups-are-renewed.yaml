@@ -2,6 +2,7 @@ name: the expired tokens of two groups are renewed
 about: >-
   A new token makes bolts drop those that have expired, but not the last of a group that has machines. So both groups can
   be renewed in turn, at the bolt that made their tokens and at one that only has their machines.
+catches: the-last-token-of-a-group-is-dropped
 bolts: {count: 2, tier1: 5s, checkin: 10s}
 steps:
   - {at: 100ms, do: found, on: b1}

@@ -49,7 +49,10 @@ export class TokenAnswers {
     }
   }
 
-  /** A token can be renewed until it expires: at any bolt that reaches its maker, and there also after a founding or a join. */
+  /**
+   * A token can be renewed until it expires: at any bolt that reaches its maker, and there also after a founding or a join.
+   * The last token of a group can be renewed afterwards too, where its machines are.
+   */
   #judgeRenewal(sent: SentRequest, id: string, answer: AdminAnswer): void {
     const { scene, clocks } = this.#truth;
     const old = this.#tokens.byId.get(id);
@@ -60,6 +63,30 @@ export class TokenAnswers {
       !mayHaveForgotten(scene, sent.to, old.order.sentUs);
     if (isAtMaker || (!answer.refusal.message.includes("did not answer") && this.#isKept(old, sent, [])))
       scene.fail("P2", sent.to, "refuses to renew a token that has not expired");
+    else if (this.#isLastOfGroupAt(old, sent))
+      scene.fail("P2", sent.to, "refuses to renew the last token of a group whose machines it has");
+  }
+
+  #isLastOfGroupAt(token: Token, renewal: SentRequest): boolean {
+    const { to, sentUs } = renewal;
+    const { scene, machines } = this.#truth;
+    const { pattern, expiresMs } = token.signed.message;
+    const hasRival = scene.history.requests.some((sent) => {
+      const asked = sent === token.order || sent === renewal ? undefined : scene.history.tokenTermsOf(sent.request);
+      if (asked === undefined || withoutTag(asked.pattern.toLowerCase()) !== withoutTag(pattern)) return false;
+      return sent.answer?.type === "token-created"
+        ? (sent.answer.token?.message.expiresMs ?? 0) >= expiresMs
+        : outcomeOf(sent) !== "refused";
+    });
+    if (hasRival || this.#tokens.mayBeRevoked(token) || this.#tokens.mayBeVoid(token)) return false;
+    // An earlier release drops every token that has expired, and a bolt out of touch may never have heard of this one.
+    const isTold = to === token.order.to || token.contacts.includes(to);
+    if (!isTold || scene.world.installer !== null || mayHaveForgotten(scene, to, token.order.sentUs)) return false;
+    return token.uses.some((use) => {
+      const { machine, owner, atUs } = use;
+      const isKept = isStillThere(scene, use) && machines.takeOutsOf(machine).length === 0;
+      return machine.envoy.isEphemeral && owner === to && atUs < sentUs && isKept;
+    });
   }
 
   #judgeCreation({ to, sentUs }: Question, asked: TokenTerms, answer: AdminAnswer): void {

@@ -25,9 +25,8 @@ export class GivingWay implements Judge {
 
   /** Whether a machine that a server forgets in this step may be giving way. One that was taken back may do so in vain. */
   isAsked(server: SimProcess, envoy: SimEnvoy, input: Input, effects: readonly Effect[]): boolean {
-    if (enrolls(effects)) return true;
-    if (input.type !== "request") return false;
-    return isTakenBack(server, envoy) || ("peer" in input.request && input.request.peer.type === "free-seat");
+    if (enrolls(effects) || (turnsAway(effects) && isTakenBack(server, envoy))) return true;
+    return input.type === "request" && "peer" in input.request && input.request.peer.type === "free-seat";
   }
 
   /** Why this machine must not give way in a step with these effects; null if it may. */
@@ -104,4 +103,14 @@ export class GivingWay implements Judge {
 function enrolls(effects: readonly Effect[]): boolean {
   const drafts = effects.flatMap((effect) => (effect.type === "store" ? effect.drafts : []));
   return drafts.some((draft) => draft.type === "assignment" && isEnrolling(draft.record.state));
+}
+
+/** Whether a newcomer is refused by its token or by the license. */
+function turnsAway(effects: readonly Effect[]): boolean {
+  return effects.some(
+    (effect) =>
+      effect.type === "respond" &&
+      "refusal" in effect.answer &&
+      /^(?:VOUCHER_REFUSED|LICENSE_)/u.test(effect.answer.refusal?.code ?? ""),
+  );
 }

@@ -4,13 +4,14 @@
  * token and its maker. It knows the tokens of other bolts from its notes (kept-tokens.ts).
  */
 import { append } from "../../../kernel/collections.ts";
-import { isEphemeralPattern, subjectOf, withoutTag } from "../../../pattern/ephemeral.ts";
+import { isEphemeralPattern, withoutTag } from "../../../pattern/ephemeral.ts";
 import type { GroupReport, GroupToken } from "../../../protocol/enrollment-tokens.ts";
 import type { World } from "../../context.ts";
 import { isMemberKey } from "../../keepers.ts";
 import type { EnvoysRoom } from "../state.ts";
 import { isRevoked } from "./enrollment-tokens.ts";
 import { heirOf } from "./kept-tokens.ts";
+import { machinesByGroup } from "./token-store.ts";
 
 /** The groups that have machines on record here. */
 export function groupReports(room: EnvoysRoom, world: World): GroupReport[] {
@@ -20,18 +21,6 @@ export function groupReports(room: EnvoysRoom, world: World): GroupReport[] {
     const known = (tokens.get(group) ?? []).sort((a, b) => b.expiresMs - a.expiresMs);
     return { group, machines, token: known.find(({ state }) => state === "valid") ?? known[0] ?? null };
   });
-}
-
-function machinesByGroup({ ephemeral, ledger }: EnvoysRoom): Map<string, number> {
-  const patterns = new Set<string>();
-  for (const { pattern } of ephemeral.machines.values()) patterns.add(pattern);
-  const counts = new Map<string, number>();
-  for (const pattern of patterns) {
-    const group = withoutTag(pattern);
-    const machines = ledger.log.hasBan(pattern) ? 0 : ledger.usesOf(subjectOf(pattern));
-    if (machines > 0) counts.set(group, (counts.get(group) ?? 0) + machines);
-  }
-  return counts;
 }
 
 /** All tokens with {id} that this bolt knows, its own and those of others. */

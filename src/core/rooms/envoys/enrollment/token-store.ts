@@ -11,7 +11,7 @@ import {
   textForm,
 } from "../../../kernel/json-form.ts";
 import { jsonSetting, settingNames } from "../../../kernel/stored-settings.ts";
-import { isEphemeralPattern, withoutTag } from "../../../pattern/ephemeral.ts";
+import { isEphemeralPattern, subjectOf, withoutTag } from "../../../pattern/ephemeral.ts";
 import type { World } from "../../context.ts";
 import type { EnvoysRoom, KeptEnrollmentToken } from "../state.ts";
 
@@ -73,17 +73,31 @@ export function endedTokens(room: EnvoysRoom, { wallMs, roster }: World): readon
 
 /** For each group that has machines here and only expired tokens among these, the one that expired last. */
 export function expiredLastOfGroups<Token extends Pick<KeptEnrollmentToken, "pattern" | "expiresMs">>(
-  { ephemeral }: EnvoysRoom,
+  room: EnvoysRoom,
   tokens: readonly Token[],
   wallMs: number,
 ): Set<Token> {
-  const inOrder = tokens.filter(({ pattern }) => isEphemeralPattern(pattern)).sort((a, b) => a.expiresMs - b.expiresMs);
-  const last = new Map(inOrder.map((token) => [withoutTag(token.pattern), token]));
-  const expired = [...last].filter(([, { expiresMs }]) => expiresMs <= wallMs);
-  if (expired.length === 0) return new Set();
-  const patterns = new Set([...ephemeral.machines.values()].map(({ pattern }) => pattern));
-  const groups = new Set([...patterns].map(withoutTag));
-  return new Set(expired.flatMap(([group, token]) => (groups.has(group) ? [token] : [])));
+  const ofGroups = tokens.filter(({ pattern }) => isEphemeralPattern(pattern));
+  if (ofGroups.every(({ expiresMs }) => expiresMs > wallMs)) return new Set();
+  ofGroups.sort((a, b) => a.expiresMs - b.expiresMs);
+  const last = new Map(ofGroups.map((token) => [withoutTag(token.pattern), token]));
+  const groups = machinesByGroup(room);
+  return new Set(
+    [...last].flatMap(([group, token]) => (token.expiresMs <= wallMs && groups.has(group) ? [token] : [])),
+  );
+}
+
+/** How many machines of each group are on record here and not banned. */
+export function machinesByGroup({ ephemeral, ledger }: EnvoysRoom): Map<string, number> {
+  const patterns = new Set<string>();
+  for (const { pattern } of ephemeral.machines.values()) patterns.add(pattern);
+  const counts = new Map<string, number>();
+  for (const pattern of patterns) {
+    const group = withoutTag(pattern);
+    const machines = ledger.log.hasBan(pattern) ? 0 : ledger.usesOf(subjectOf(pattern));
+    if (machines > 0) counts.set(group, (counts.get(group) ?? 0) + machines);
+  }
+  return counts;
 }
 
 /** At most `most` of the first tokens, in their order. Those for single machines must not push out that of a group. */

@@ -70,7 +70,7 @@ export function makePlace(
   const helps = (envoy: EnvoyId): boolean =>
     (noRoom === null || isOfToken(envoy)) && (noSeat === null || isSeated(envoy));
   if ((byToken(1) ?? byLicense(1)) !== null) {
-    giveWay(room, (envoy) => isTakenBack(room, envoy) && helps(envoy), null, ctx);
+    giveWay(room, (envoy) => isRemembered(room.ledger.get(envoy)) && helps(envoy), null, ctx);
     return { refusal, others: [] };
   }
   if (giveWay(room, helps, null, ctx)) return null;
@@ -117,11 +117,6 @@ function isSettled({ served, ephemeral }: EnvoysRoom, { now, config, roster, sel
 
 function isHere({ ledger }: EnvoysRoom, envoy: EnvoyId): boolean {
   return ledger.get(envoy)?.record.state.type !== "moved";
-}
-
-function isTakenBack({ ledger }: EnvoysRoom, envoy: EnvoyId): boolean {
-  const entry = ledger.get(envoy);
-  return entry !== undefined && isRemembered(entry);
 }
 
 function holdsSeat(room: EnvoysRoom, envoy: EnvoyId, world: World): boolean {

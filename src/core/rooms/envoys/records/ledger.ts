@@ -33,8 +33,8 @@ export interface LedgerEntry {
  * Whether this bolt has served the envoy, and knows that only from the fleet that its peers remember. Every other
  * enrollment comes with a signed assignment.
  */
-export function isRemembered({ record, assignment }: LedgerEntry): boolean {
-  return isEnrolling(record.state) && record.token === null && assignment === null;
+export function isRemembered(entry: LedgerEntry | undefined): boolean {
+  return entry?.assignment === null && entry.record.token === null && isEnrolling(entry.record.state);
 }
 
 /** An envoy that was handed over and has not arrived at its target. */
