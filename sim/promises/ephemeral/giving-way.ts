@@ -5,6 +5,7 @@
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import { isEnrolling } from "../../../src/core/fleet-model/record.ts";
+import type { Refusal } from "../../../src/core/kernel/refusal.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
@@ -50,7 +51,7 @@ export class GivingWay implements Judge {
   }
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
-    if (request.type !== "enroll" || reply.type !== "wait" || !reply.refusal.message.includes("allows at once")) return;
+    if (request.type !== "enroll" || reply.type !== "wait" || !isOfFullToken(reply.refusal)) return;
     const { world } = this.#scene;
     // The refusal may have been passed on, and only a bolt whose count is full gives it.
     const { count } = request.token.message;
@@ -105,12 +106,15 @@ function enrolls(effects: readonly Effect[]): boolean {
   return drafts.some((draft) => draft.type === "assignment" && isEnrolling(draft.record.state));
 }
 
-/** Whether a newcomer is refused by its token or by the license. */
+function isOfFullToken({ message }: Refusal): boolean {
+  return message.includes("allows at once");
+}
+
+/** Whether a newcomer is refused for lack of a place, in its token's count or in the license. */
 function turnsAway(effects: readonly Effect[]): boolean {
-  return effects.some(
-    (effect) =>
-      effect.type === "respond" &&
-      "refusal" in effect.answer &&
-      /^(?:VOUCHER_REFUSED|LICENSE_)/u.test(effect.answer.refusal?.code ?? ""),
-  );
+  return effects.some((effect) => {
+    const answer = effect.type === "respond" ? effect.answer : null;
+    if (answer?.type !== "wait" && answer?.type !== "refused") return false;
+    return isOfFullToken(answer.refusal) || answer.refusal.code.startsWith("LICENSE_");
+  });
 }

@@ -5,7 +5,7 @@
  */
 import { isSamePlacement } from "../../../src/core/fleet-model/placement.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
-import { allEnvoys, envoyPageMax, type EnvoyReport } from "../../../src/core/protocol/envoys.ts";
+import { envoyPageMax, firstPageRequest, type EnvoyReport } from "../../../src/core/protocol/envoys.ts";
 import type { StatusReport } from "../../../src/core/protocol/status.ts";
 import { checksOf } from "../../world/doctor.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -41,16 +41,7 @@ export function judgeUnserved(evidence: Evidence, audit: Audit): void {
     if (status === null || scene.world.hasTwin(server.id)) continue;
     const peers = audit.running.filter((one) => isMember(one) && one.status()?.digest === status.digest);
     const linked = peers.filter(({ id }) => status.bolts.some((bolt) => bolt.id === id && bolt.linkUp !== false));
-    const readPreference = { source: "fanout", maxAgeMs: null, fresh: false } as const;
-    const order = { sort: "hostname", descending: false, cursor: null, offset: null, limit: envoyPageMax } as const;
-    const list = audit.ask(server, {
-      type: "envoys",
-      bolt: null,
-      filter: allEnvoys,
-      ...order,
-      at: null,
-      readPreference,
-    });
+    const list = audit.ask(server, firstPageRequest("fanout"));
     const expected = audit.ask(server, { type: "expected" });
     if (list?.type !== "envoys" || expected?.type !== "expected" || list.next !== null) continue;
     judgeCheck(evidence, server, list.envoys, expected);

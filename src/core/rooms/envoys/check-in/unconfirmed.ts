@@ -24,7 +24,7 @@ import { heldRecords, takenElsewhere } from "../records/lookup.ts";
 import { arrivedState } from "../records/placement-transitions.ts";
 import { isFull, mustWait, writeRecord } from "../records/record-writer.ts";
 import * as refusals from "../refusals.ts";
-import { isUndone } from "../removals/enforcement.ts";
+import { isUndone, removalsInForce } from "../removals/enforcement.ts";
 import type { EnvoysContext, EnvoysRoom, OperatorCaller } from "../state.ts";
 
 /** When more agents wait, the one that asked longest ago is forgotten. */
@@ -149,7 +149,7 @@ function isServedAbove(
   const key = world.machines.rowOf(waiting.envoy)?.row ?? waiting;
   const rows = members.flatMap(({ id }) => world.locationsFrom(id, key));
   const served = [ledger.receiptOf(waiting.envoy)?.message ?? [], rows.filter(({ state }) => state === "held")].flat();
-  const removed = ledger.log.removalsOf(waiting.envoy).flatMap((one) => (isUndone(one, world) ? [] : one.last));
+  const removed = removalsInForce(ledger, waiting.envoy, world).map(({ last }) => last);
   const placements = [...served.map(({ placement }) => placement), ...removed];
   return placements.some((placement) => comparePlacements(placement, waiting.placement) > 0);
 }

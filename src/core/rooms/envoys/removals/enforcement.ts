@@ -36,6 +36,11 @@ export function isUndone({ undoneBy }: KnownRemoval, { roster }: World): boolean
   return undoneBy.some((bolt) => roster.view().byId.get(bolt)?.standing.status !== "removed");
 }
 
+/** The removals of an envoy in this spanner that no cut has undone. */
+export function removalsInForce({ log }: Ledger, envoy: EnvoyId, world: World): KnownRemoval[] {
+  return log.removalsOf(envoy).filter((one) => !one.isFormer && !isUndone(one, world));
+}
+
 /**
  * Null when no removal ends the placement. `givenIn` is the spanner in which the placement was given; without it, a
  * removal of an earlier spanner cannot be judged.

@@ -20,7 +20,7 @@ import { whyNoWrites } from "../../storage.ts";
 import { conflictOf } from "../check-in/unconfirmed.ts";
 import { lastKnown } from "../records/lookup.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
-import { isUndone } from "./enforcement.ts";
+import { removalsInForce } from "./enforcement.ts";
 import { announce } from "./log-writer.ts";
 import { heightKey } from "./removal-log.ts";
 
@@ -94,7 +94,7 @@ function envoysOf({ ledger }: EnvoysRoom, { bolt, isAfterCut }: Choice): Set<Env
  */
 function standingRemovals({ ledger }: EnvoysRoom, envoy: EnvoyId, choice: Choice, world: World): Removal[] {
   const { bolt, isAfterCut, hasAllSigned } = choice;
-  const standing = ledger.log.removalsOf(envoy).filter((one) => !one.isFormer && !isUndone(one, world));
+  const standing = removalsInForce(ledger, envoy, world);
   const signedByOthers = new Set(standing.flatMap(({ writer, last }) => (writer === bolt ? [] : [heightKey(last)])));
   const chosen = new Map<string, Removal>();
   for (const one of standing) {
