@@ -16,10 +16,13 @@ steps:
   - {at: 63s, do: publish, on: b3, says: fifth}
   - {at: 85s, fault: agent-keep-image, envoys: "*", as: before}
   - {at: 90s, fault: power-cut, bolt: b3}
+  # With b2 away, b1 adopts all four.
+  - {at: 108s, fault: stop, bolt: b2, until: 200s}
   - {at: 110s, do: takeover, on: b1, bolt: b3}
   - {at: 250s, do: publish, on: b2, says: fix}
   - {at: 300s, fault: agent-old-image, envoys: "*", copy: before}
 expect:
+  - {at: 249s, expect: {on: b1, machines_ahead: 4}}
   - {at: 249s, expect: {envoy: web1.b3.example.com, applied: fifth}}
   - {at: 299s, expect: {envoy: web1.b3.example.com, applied: fix}}
   - {finally: {envoy: web1.b3.example.com, applied: fix}}

@@ -15,11 +15,14 @@ steps:
   - {at: 62s, do: publish, on: b3, says: fourth}
   - {at: 63s, do: publish, on: b3, says: fifth}
   - {at: 90s, fault: power-cut, bolt: b3, until: 300s}
+  # With b2 away, b1 adopts all four.
+  - {at: 108s, fault: stop, bolt: b2, until: 200s}
   - {at: 110s, do: takeover, on: b1, bolt: b3}
 expect:
   - {at: 299s, expect: {that: every envoy served}}
   - {at: 299s, expect: {envoy: web1.b3.example.com, applied: fifth}}
   - {at: 299s, expect: {envoy: web4.b3.example.com, applied: fifth}}
+  - {at: 299s, expect: {on: b1, machines_ahead: 4}}
   - {finally: {on: b1, gives: fifth}}
   - {finally: {on: b1, machines_ahead: 0}}
   - {always: {on: b1, rivals: 0}}

@@ -109,7 +109,10 @@ function writeStacks({ dataDir }: TrialServer, content: string): void {
 
 /** The command that an output tells its reader to run. */
 function commandIn(output: string, words: string): string {
-  return required(new RegExp(`^ +vigocli (${words} .*)`, "mu").exec(output)?.[1], output).replaceAll("'", "");
+  return required(new RegExp(`(?:^ +|\`)vigocli (${words} [^\`\\n]*)`, "mu").exec(output)?.[1], output).replaceAll(
+    "'",
+    "",
+  );
 }
 
 /** The cloud's side: a launch template with a token, and the machines that were started from it. */

@@ -137,9 +137,8 @@ async function pressTabs(at: Home & { readonly server: string }, shell: string, 
     ["vigocli license install lic\t", "license.txt "],
     ["vigocli --data-dir fol\t", "folder"],
   ] as const;
-  for (const [keys, wanted] of tries) {
-    await press(`${emptyLine}${keys}`, wanted);
-  }
+  // On a busy machine, a server's names may come too late for the first TAB.
+  for (const [keys, wanted] of tries) await press(`${emptyLine}${keys}`, wanted, { againAfterMs: 10_000 });
 }
 
 test("bash completes what TAB is pressed after", async () => {
@@ -171,6 +170,6 @@ test.skipIf(!hasProgram("fish"))("fish completes what it is asked for", async ()
   expect(await ask("vigocli spanner bo")).toMatch(/^bolt\tThe bolts of [^\n]*\n$/u);
   expect(await ask("vigocli spanner bolt invite --tt")).toMatch(/^--ttl\t/u);
   expect(await ask("vigocli spanner status -o ya")).toMatch(/^yaml\t/u);
-  expect(await ask(`vigocli --server ${at.server} spanner bolt show we`)).toBe("west-1\tonline\n");
+  await expect.poll(() => ask(`vigocli --server ${at.server} spanner bolt show we`)).toBe("west-1\tonline\n");
   expect(await ask("vigocli license install lic")).toContain("license.txt");
 });

@@ -23,7 +23,6 @@ test("MU-2 SM-9 oracles kill planted bugs, which reach no file", () => {
   const later = {
     "past-beacon-ignored": "I21",
     "oldest-policy-served": "I17",
-    "sb-1-serves-from-copy": "I16",
   };
   for (const [skipped, expected] of [
     [0, oracles],

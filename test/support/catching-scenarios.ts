@@ -2,6 +2,7 @@
 
 export const catchingScenarios = [
   ["start-waits-for-dead-bolts", "standby/restart-after-promotion", "P2"],
+  ["sb-1-serves-from-copy", "standby/disk-lost", "I16"],
   ["rebalance-gives-up-on-refusal", "fleet/rebalance-target-away", "P2"],
   ["refused-move-never-tried-again", "fleet/rebalance-target-away", "P2"],
   ["guard-blames-old-sickness", "rollouts/guard-sick-before", "R4"],

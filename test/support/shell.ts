@@ -15,8 +15,8 @@ export function hasProgram(name: string): boolean {
 }
 
 export interface Terminal {
-  /** Presses keys, then waits until the screen shows the text after what it showed before. */
-  readonly press: (keys: string, wanted: string) => Promise<void>;
+  /** Presses keys, once or again and again, until the screen shows the text after what it showed before. */
+  readonly press: (keys: string, wanted: string, options?: { readonly againAfterMs: number }) => Promise<void>;
 }
 
 /** Starts a shell; it ends with the test. */
@@ -37,15 +37,18 @@ export function openTerminal(command: string, environment: NodeJS.ProcessEnv, fo
     child.kill("SIGKILL");
     return ended;
   });
-  const press: Terminal["press"] = (keys, wanted) =>
+  const press: Terminal["press"] = (keys, wanted, options) =>
     new Promise((resolve, reject) => {
       const from = screen.length;
+      const again = options && setInterval(() => child.stdin.write(keys), options.againAfterMs);
       const end = setTimeout(() => {
+        clearInterval(again);
         reject(new Error(`no ${JSON.stringify(wanted)} on the screen, only ${JSON.stringify(screen.slice(from))}`));
       }, waitTimeoutMs);
       look = () => {
         if (!screen.includes(wanted, from)) return;
         clearTimeout(end);
+        clearInterval(again);
         look = () => undefined;
         resolve();
       };

@@ -11,6 +11,7 @@ import type { Row } from "../../../src/core/roster/row.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import { shareKey, type SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
+import { spreadUs } from "../enrollment/news.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { MoveOrders } from "./move-orders.ts";
@@ -151,7 +152,11 @@ export class LocationsJudge implements Judge {
     const linked = (server.status()?.bolts ?? []).flatMap(({ id, linkUp }) => (linkUp === false ? [] : id));
     for (const { envoy, placement } of served) {
       const listed = answer.envoys.find((one) => one.envoy === envoy.id);
-      if (listed !== undefined && linked.includes(placement.owner))
+      const owner = this.#scene.world.byId(placement.owner);
+      if (listed === undefined || owner === undefined || !linked.includes(placement.owner)) continue;
+      // A guard may end at any time, and the bolt that adopts its machine tells of that in its next heartbeat.
+      const ageUs = this.#scene.world.loop.nowUs - this.#placements.givenUs(envoy);
+      if (listed.unserved === undefined || owner === server || ageUs > spreadUs(server, owner))
         this.#scene.fail("P2", server, `expects ${envoy.hostname} at ${listed.boltName}, and it is being served`);
     }
   }

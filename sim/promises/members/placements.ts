@@ -7,8 +7,11 @@ import { mayHaveHappened } from "./effects.ts";
 
 export class Placements {
   readonly #scene: Pick<Scene, "world" | "history">;
-  /** The placements that bolts have given to each key, and to which of its machines. */
-  readonly #given = new Map<string, { readonly placement: Placement; readonly to: SimEnvoy }[]>();
+  /** The placements that bolts have given to each key, to which of its machines, and when. */
+  readonly #given = new Map<
+    string,
+    { readonly placement: Placement; readonly to: SimEnvoy; readonly atUs: number }[]
+  >();
   /** The highest placement that each key has held before its disk was restored. */
   readonly #left = new Map<string, Placement>();
 
@@ -20,8 +23,14 @@ export class Placements {
   give(to: SimEnvoy, placement: Placement): boolean {
     const given = this.#given.get(to.id) ?? [];
     const same = given.filter((one) => isSamePlacement(one.placement, placement));
-    if (!same.some((one) => one.to === to)) this.#given.set(to.id, [...given, { placement, to }]);
+    const atUs = this.#scene.world.loop.nowUs;
+    if (!same.some((one) => one.to === to)) this.#given.set(to.id, [...given, { placement, to, atUs }]);
     return same.length === 0;
+  }
+
+  /** When a bolt last gave the key a new placement. */
+  givenUs(envoy: SimEnvoy): number {
+    return this.#given.get(envoy.id)?.at(-1)?.atUs ?? 0;
   }
 
   /** Notes the placement on the disk of a machine before that disk is replaced. */
