@@ -41,7 +41,7 @@ function install(folder: string): void {
   for (const name of Object.keys(packageAt(top).dependencies ?? {})) add(name);
 }
 
-test("an installation outside of a checkout runs all programs, scenarios and the trial", () => {
+test("an installation outside of a checkout runs all programs, scenarios, the fuzzer, the search and the trial", () => {
   const folder = installed;
   const { bin } = packageAt(folder);
   const version = readFileSync(join(top, ".build/run/VERSION"), "utf8");
@@ -51,6 +51,8 @@ test("an installation outside of a checkout runs all programs, scenarios and the
   for (const name of Object.keys(bin)) expect(run(name, "--version")).toBe(version);
   expect(readFileSync(join(folder, "docs/manual.html"), "utf8")).toContain('<article id="start/install"');
   expect(run("vigosim", "run", "scenarios/admission/found-and-join.yaml")).toMatch(/^pass /u);
+  expect(run("vigosim", "fuzz", "--about", "convergence", "--seeds", "1..2")).toMatch(/^2 passed, 0 failed$/mu);
+  expect(run("vigosim", "explore", "--depth", "1")).toMatch(/^[1-9]\d* states .*: 0 counterexamples$/mu);
   expect(run("vigosrv", "trial", "--once")).toMatch(/web1\.east\.example\.com +east +converged/u);
 });
 

@@ -5,9 +5,13 @@ import { expect } from "vitest";
 import { root, type runsOf } from "./run-vigosim.ts";
 
 /** Each takes as long as a dozen others. */
-export const largestScenarios = ["gossip/hundred-bolts", "gossip/back-after-sixty-days"].map(
-  (name) => `scenarios/${name}.yaml`,
-);
+export const largestScenarios = [
+  "gossip/hundred-bolts",
+  "gossip/back-after-sixty-days",
+  "fleet/cold-restart",
+  "fleet/drain-with-target-crash",
+  "found/rollouts/a-bolt-dies-after-a-large-drain-during-a-rollout",
+].map((name) => `scenarios/${name}.yaml`);
 /** It needs more memory than a process may use unless it is told so. */
 const tooLarge = "scenarios/fleet/half-a-million-envoys.yaml";
 
