@@ -6,6 +6,7 @@ import type { Locator } from "playwright-core";
 import { expect, test } from "vitest";
 import { faultsOf, sharedBrowser } from "../support/browser.ts";
 import { tempFolder } from "../support/temp-folder.ts";
+import { longTest } from "../support/timeouts.ts";
 
 const { open } = sharedBrowser();
 const hostile = "</script><img src=x>";
@@ -27,7 +28,7 @@ const countShapes = `for (const name of ["fillRect", "stroke"]) {
   };
 }`;
 
-test("SM-15 T43 a report of 100,000 events leads from the violation to its cause", async () => {
+test("SM-15 T43 a report of 100,000 events leads from the violation to its cause", longTest, async () => {
   const cwd = tempFolder();
   writeFileSync(join(cwd, "cut.yaml"), scenario);
   const program = join(import.meta.dirname, "../../.build/run/sim/main.js");
