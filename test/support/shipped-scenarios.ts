@@ -10,6 +10,7 @@ export const largestScenarios = [
   "gossip/back-after-sixty-days",
   "fleet/cold-restart",
   "fleet/drain-with-target-crash",
+  "found/standby/every-new-copy-overruns-a-tiny-log",
   "found/rollouts/a-bolt-dies-after-a-large-drain-during-a-rollout",
 ].map((name) => `scenarios/${name}.yaml`);
 /** It needs more memory than a process may use unless it is told so. */
