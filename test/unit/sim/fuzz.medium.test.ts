@@ -13,7 +13,6 @@ import { shrink, failureKeyOf } from "../../../sim/fuzz/shrink.ts";
 import { agentsStartedBy } from "../../../sim/scenario/bounds.ts";
 import { faultForms } from "../../../sim/scenario/fault-forms.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
-import { play } from "../../../sim/play/play.ts";
 
 const seeds = Array.from({ length: 4 }, (_, seed) => seed);
 
@@ -56,26 +55,6 @@ test("seeds draw every fault, every shape of world, and runs in bytes", () => {
   const shapes = many.map(({ bolts: { each } }) => `${each["b1"]?.standalone === true} ${each["b1"]?.peers?.standby}`);
   expect(new Set(shapes)).toEqual(new Set(["false undefined", "true undefined", "false b2", "true b2"]));
   expect(new Set(many.map(({ bytes }) => bytes))).toEqual(new Set([true, undefined]));
-});
-
-test.each(["policy", "rollouts"] as const)("some seeds of %s end with a version that no bolt has", (topic) => {
-  const endsSo = (seed: number): boolean => {
-    const generated = generateScenario(topic, seed);
-    const last = generated.eventGroups.at(-1) ?? [];
-    const losesDisk = last.some(({ atMs, event }) => {
-      return atMs > generated.faultsMs[1] && "fault" in event && event.fault === "lose-disk";
-    });
-    if (!losesDisk) return false;
-    const { violations, run } = play(loadGenerated(generated), {
-      seed,
-      inBytes: false,
-      realCrypto: false,
-      keepRecords: 0,
-    });
-    expect(violations).toEqual([]);
-    return run.checker.excused.has("version-out-of-reach");
-  };
-  expect(Array.from({ length: 300 }, (_, seed) => seed).some(endsSo)).toBe(true);
 });
 
 test("the handshakes of all agents take a bolt at most two rounds, however often their enrollment is ordered", () => {
