@@ -226,7 +226,8 @@ export class Guards implements Judge {
     const sufferedUs = this.#around.nowUs - Math.max(harm.sinceUs, freeUs, watched.heardUs, watched.waitedUs);
     if (harm.kind === "cuts-off")
       return sufferedUs > Math.max(rollout.guardUs, watched.toldUs) * 4 ** watched.trials + this.#roundUs() + lagUs;
-    const isTold = harm.kind === "fails" && harm.shownIn.startsWith("health ") && rollout.wasFailing(course) === false;
+    // A version may drop the `health` resource that would show its harm.
+    const isTold = harm.kind === "fails" && watched.sickUs.has(harm.shownIn) && rollout.wasFailing(course) === false;
     const isFirst = course.stints.every((stint) => stint.sinceUs >= sinceUs || stint.failingSinceUs === null);
     // After a good first run, it takes two failed ones.
     const runs = harm.sinceUs > harm.placedUs ? 2 : 1;
