@@ -109,10 +109,8 @@ function writeStacks({ dataDir }: TrialServer, content: string): void {
 
 /** The command that an output tells its reader to run. */
 function commandIn(output: string, words: string): string {
-  return required(new RegExp(`(?:^ +|\`)vigocli (${words} [^\`\\n]*)`, "mu").exec(output)?.[1], output).replaceAll(
-    "'",
-    "",
-  );
+  const told = new RegExp(`(?:^ +|\`)vigocli (${words} [^\`\\n]*)`, "mu").exec(output);
+  return required(told?.[1], output).replaceAll("'", "");
 }
 
 /** The cloud's side: a launch template with a token, and the machines that were started from it. */
