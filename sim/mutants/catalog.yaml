@@ -755,7 +755,7 @@ subtle:
     bug: While only some machines of a dead bolt are adopted, totals count machines twice or not at all.
     in: src/core/rooms/query/machines/ranking.ts
     replace: "if (outranked.size === 0) ranked.tree"
-    with: "if (outranked.size < claim.tree.size) ranked.tree"
+    with: "if (outranked.size < report.tree.size) ranked.tree"
   stored-copy-looks-fresh:
     bug: After a restart, the stored copy of a long silent bolt passes as new, and a list with a maximum age says complete.
     in: src/core/rooms/query/stored-replicas.ts
