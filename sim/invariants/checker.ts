@@ -252,7 +252,7 @@ export class Checker {
       const bolt = process.bolt();
       if (bolt === null) continue;
       const image = bolt.image();
-      const isWorking = process.build.release === "current" && process.outline()?.storeFailed === null;
+      const isWorking = !process.isBefore050() && process.outline()?.storeFailed === null;
       if (isWorking) this.#report(process, strandedFindings(bolt, image));
       this.#report(process, [...stateFindings(image), ...this.#ages.findings(process, world.loop.nowUs)]);
       this.#compareSet(process, bolt.roster);
@@ -490,9 +490,9 @@ export class Checker {
     for (const process of healthy) this.#checkPhase(process, members);
     for (const process of healthy) this.#report(process, leaverFindings(process, members));
     // Each side of a spanner whose bolts have removed each other is compared with a member of its own. That one
-    // runs this release if any does, because more can be demanded of two such bolts.
+    // runs 0.5.0 or later if any does, because more can be demanded of two such bolts.
     const firsts: SimProcess[] = [];
-    const isOld = ({ build }: SimProcess): number => Number(build.release !== "current");
+    const isOld = (one: SimProcess): number => Number(one.isBefore050());
     for (const process of members.toSorted((one, other) => isOld(one) - isOld(other))) {
       const others = firsts.filter((other) => other.genesis() === process.genesis());
       const first = others.find((other) => !areSevered(other, process));
@@ -610,9 +610,9 @@ function secretForms(hex: string): string[] {
   return [hex, hex.toUpperCase(), ...aligned, ...aligned.map((text) => text.replaceAll("+", "-").replaceAll("/", "_"))];
 }
 
-/** Whether a bolt of an earlier release finds no owner, while the other knows of a bolt that takes the rest. */
+/** Whether a bolt before 0.5.0 finds no owner, while the other knows of a bolt that takes the rest. */
 function ignoresRest(one: SimProcess, owner: BoltId | undefined, other: SimProcess): boolean {
   const members = other.bolt()?.roster.view().members ?? [];
-  const isTaken = other.build.release === "current" && members.some(({ rest }) => rest !== null);
-  return owner === undefined && one.build.release !== "current" && isTaken;
+  const isTaken = !other.isBefore050() && members.some(({ rest }) => rest !== null);
+  return owner === undefined && one.isBefore050() && isTaken;
 }

@@ -118,15 +118,15 @@ function removalIn(roster: Roster, key: BoltId): Row | undefined {
   return row?.body.kind === "remove" ? row : undefined;
 }
 
-/** Whether the server dials a member that does not list it, and neither of them runs an earlier release. */
+/** Whether the server dials a member that does not list it, and neither of them runs a release before 0.5.0. */
 function canBeShownGrounds(server: SimProcess, members: readonly SimProcess[]): boolean {
   const own = server.bolt()?.roster.view();
   const shows = (other: SimProcess): boolean => {
     const view = other.bolt()?.roster.view();
     const isDialled = own?.byId.get(other.id)?.standing.status === "member" && view?.genesis === own.genesis;
-    return isDialled && other.build.release === "current" && view.byId.get(server.id)?.standing.status !== "member";
+    return isDialled && !other.isBefore050() && view.byId.get(server.id)?.standing.status !== "member";
   };
-  return server.build.release === "current" && members.some(shows);
+  return !server.isBefore050() && members.some(shows);
 }
 
 /** Whether a view has the signer as out, or has a key as out by a row that does not count in the other view. */

@@ -46,6 +46,7 @@ const alsoExported: Readonly<Record<EarlierName, Readonly<Record<string, string>
   "0.2.0": exportedLater,
   "0.3.0": exportedLater,
   "0.4.0": exportedLater,
+  "0.5.0": exportedLater,
 };
 
 /** The name under which the script asks for today's boxes of secrets. */

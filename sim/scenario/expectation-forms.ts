@@ -183,14 +183,18 @@ const period = {
   until: moment.optional().describe("Later checks do not count."),
 };
 
+const lasting = {
+  despite_faults: z.boolean().optional().describe("It also has to hold when `vigosim fuzz FILE` adds random faults."),
+};
+
 /** The moments at which a state has to hold. */
 export const expectationForms = [
-  z.strictObject({ always: stateSchema, ...period }),
-  z.strictObject({ never: stateSchema, ...period }),
-  z.strictObject({ sometimes: stateSchema, ...period }),
-  z.strictObject({ finally: stateSchema }),
-  z.strictObject({ at: moment, expect: stateSchema }),
-  z.strictObject({ within: afterHeal, expect: stateSchema }),
+  z.strictObject({ always: stateSchema, ...period, ...lasting }),
+  z.strictObject({ never: stateSchema, ...period, ...lasting }),
+  z.strictObject({ sometimes: stateSchema, ...period, ...lasting }),
+  z.strictObject({ finally: stateSchema, ...lasting }),
+  z.strictObject({ at: moment, expect: stateSchema, ...lasting }),
+  z.strictObject({ within: afterHeal, expect: stateSchema, ...lasting }),
 ] as const;
 
 export const expectationSchema = z.union(expectationForms);

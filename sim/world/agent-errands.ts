@@ -20,7 +20,7 @@ export interface Download {
   /** The memory of the agent's process, with what its last run has left unfinished. */
   readonly memory: { unfinished: PartialFile | null };
   /** Whether the agent is of an earlier release. */
-  readonly isEarlier: boolean;
+  readonly isBefore050: boolean;
   after(delayUs: number, action: () => void): void;
   nowMs(): number;
   /** Whether the run was told to end early. */
@@ -53,7 +53,7 @@ export function downloadPorts(
 
 /** Fetches the files one after another, and adds those that have come to `held`. */
 export function fetchFiles(download: Download, files: readonly FileSource[], done: () => void): void {
-  if (download.isEarlier) return fetchAsEarlier(download, files, done);
+  if (download.isBefore050) return fetchAsEarlier(download, files, done);
   const { held, memory } = download;
   const downloads = new Downloads(downloadPorts(download), memory.unfinished);
   const left = [...files];

@@ -77,7 +77,7 @@ export interface End {
   readonly endpoint: Endpoint;
   /** The epoch of the process that opened this end. A restarted process has another, and gets nothing from here. */
   readonly epoch: number;
-  readonly isEarlier: boolean;
+  readonly isBefore050: boolean;
   /** Whether its process considers the stream open. */
   isUp: boolean;
   /** Whether its process knows of the stream. A stream from a stranger, a bolt that is no peer, is not announced. */
@@ -132,7 +132,7 @@ export class Connection {
 
   /** The time without a byte after which this end gives the stream up, µs. */
   patienceUs(side: 0 | 1): number {
-    if (this.ends[side].isEarlier) return silenceUs;
+    if (this.ends[side].isBefore050) return silenceUs;
     const roundTripUs = this.#network.conditions.roundTripUs(this.ends[0].endpoint.index, this.ends[1].endpoint.index);
     return 1_000 * patienceMs(silenceTimes, roundTripUs / 1_000);
   }
@@ -255,7 +255,7 @@ export class Connection {
     const { id } = message;
     const end = this.ends[side];
     const { endpoint } = end;
-    const isTransfer = message.isTransfer && !end.isEarlier;
+    const isTransfer = message.isTransfer && !end.isBefore050;
     const served = isTransfer ? end.servedTransfers : end.served;
     const isBusy = this.#isFull(served, isTransfer ? servedTransfersMax : servedCallsMax);
     const refusal = isBusy ? busyReply : end.isAnnounced ? null : refuse(arrival);
@@ -326,7 +326,7 @@ export class Connection {
     const { index } = this.ends[side].endpoint;
     const open = (): Flow =>
       this.#network.lines.open(this.peerOf(index).index, index, (bytes) => this.#prolong(side, bytes));
-    const route = this.ends.some(({ isEarlier }) => isEarlier) ? null : new BulkRoute();
+    const route = this.ends.some(({ isBefore050 }) => isBefore050) ? null : new BulkRoute();
     return { stream: open(), bulk: open(), route, lastBulkArrivalUs: 0 };
   }
 
@@ -341,7 +341,7 @@ export class Connection {
     const parcel: Parcel = {
       bytes,
       cargo: message.type === "reply" ? message.cargo : undefined,
-      onBegin: end.isEarlier ? () => this.#awaitWhole(way.stream, parcel, side) : undefined,
+      onBegin: end.isBefore050 ? () => this.#awaitWhole(way.stream, parcel, side) : undefined,
       onSent: (queuedUs) => {
         const atUs = Math.max(isBulk ? way.lastBulkArrivalUs : end.lastArrivalUs, loop.nowUs + queuedUs + delayUs);
         if (isBulk) way.lastBulkArrivalUs = atUs;
@@ -414,7 +414,7 @@ function endOf(endpoint: Endpoint): End {
   return {
     endpoint,
     epoch: endpoint.epoch(),
-    isEarlier: endpoint.isEarlier(),
+    isBefore050: endpoint.isBefore050(),
     isUp: true,
     isAnnounced: false,
     lastArrivalUs: 0,

@@ -12,7 +12,7 @@ export interface Endpoint {
   isUp(): boolean;
   isPaused(): boolean;
   /** Whether its process runs an earlier release. Those have no bulk connection, and count only whole messages as life. */
-  isEarlier(): boolean;
+  isBefore050(): boolean;
   /** Changes with every start of the process, so that answers to an earlier one are dropped. */
   epoch(): number;
   /** Called before the running process sends an answer, because it may crash there. */

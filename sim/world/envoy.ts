@@ -27,7 +27,7 @@ import { Malformed } from "../../src/core/kernel/bytes.ts";
 import type { AppliedRun } from "../../src/core/fleet-model/run.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 import { connectMs, requestMs } from "../../src/core/agent/delays.ts";
-import { isBefore030 } from "./release-names.ts";
+import { isBefore030, isBefore050 } from "./release-names.ts";
 import type { AgentPort } from "./agent-port.ts";
 import { randomStreams } from "./sim-random.ts";
 import { thisBuild, type Build } from "./build.ts";
@@ -292,8 +292,8 @@ export class SimEnvoy implements AgentPorts {
     return this.isCutOff() ? null : agentDelayUs(this.#context, from, to);
   }
 
-  isEarlier(): boolean {
-    return this.build.release !== "current";
+  isBefore050(): boolean {
+    return isBefore050(this.build.release);
   }
 
   /** Its connection to a bolt; undefined if no line with a bandwidth lies between them. */
@@ -306,7 +306,7 @@ export class SimEnvoy implements AgentPorts {
       events.envoy,
       this.site,
       target.index,
-      !this.isEarlier(),
+      !this.isBefore050(),
     ));
   }
 
@@ -588,7 +588,7 @@ export class SimEnvoy implements AgentPorts {
       memory: this.#downloadMemory,
       after,
       nowMs: () => Math.floor(this.#context.loop.nowUs / 1_000),
-      isEarlier: this.isEarlier(),
+      isBefore050: this.isBefore050(),
       isCancelled: () => this.#isRunCut,
       onAnswer: () => this.#driver?.onDownloading(),
     };
@@ -672,9 +672,9 @@ export class SimEnvoy implements AgentPorts {
       done(reply instanceof Malformed ? null : reply);
     };
     const file = request.type === "file-part" ? request.digest : undefined;
-    const timeoutUs = file === undefined || this.isEarlier() ? timeout : stallTime;
+    const timeoutUs = file === undefined || this.isBefore050() ? timeout : stallTime;
     const isUp = target?.isUp() === true;
-    const connection = isUp ? this.#connection(target, isLarge && !this.isEarlier() ? "bulk" : "main") : undefined;
+    const connection = isUp ? this.#connection(target, isLarge && !this.isBefore050() ? "bulk" : "main") : undefined;
     const onLine: LineCall | undefined = connection?.call(timeoutUs, () => end(null));
     if (onLine === undefined) this.#later(isUp ? timeoutUs : 1_000, () => end(null));
     const wayUs = target === undefined ? null : this.#delayUs(this.site, target.index);

@@ -84,6 +84,7 @@ test("the changelog begins with this version, and no release is above it for Deb
     "0.2.0+20261231200208.gb6c7d851",
     "0.3.0+20270101220311.g944a26f9",
     "0.4.0+20270102200338.g4b9f9052",
+    "0.5.0+20270104040008.g1432e582",
   ]) {
     runTool(["dpkg", "--compare-versions", released, "lt", `${version}+0.unknown`]);
     expect(isOlderVersion(released, `${version}+0.unknown`)).toBe(true);

@@ -115,7 +115,7 @@ export function libraryTests(installed: string): void {
   });
 
   test("the examples of the last release's manual are today's, or still have the right types and pass", () => {
-    const released = examplesIn(git("show", `${lastRelease()}:docs/testbed/library.md`));
+    const released = examplesIn(git("show", `${lastRelease()}:docs/reference/library.md`));
     const tests = Object.keys(released).filter((name) => name.endsWith(".test.mjs"));
     expect(tests).not.toEqual([]);
     if (Object.entries(released).every(([name, text]) => examples[name] === text)) return;

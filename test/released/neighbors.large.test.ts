@@ -1,4 +1,4 @@
-/** The bolts and agents of 0.3.0, of 0.2.0 and of ab8d57b0, the last release of 0.1.0, beside today's. */
+/** The bolts and agents of 0.4.0, 0.3.0, 0.2.0 and ab8d57b0, the last release of 0.1.0, beside today's. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -12,6 +12,10 @@ import { tokenOf } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 import { goUpAndBack, node, restart } from "./neighbors.ts";
 import { programsOf } from "./releases.ts";
+
+test("RL-4 UP-9 bolts and agents go up from 0.4.0 and back, either first, and lose nothing", async () => {
+  await goUpAndBack(programsOf("4b9f905"));
+});
 
 test("RL-4 UP-9 bolts and agents go up from 0.3.0 and back, either first, and lose nothing", async () => {
   await goUpAndBack(programsOf("944a26f"));

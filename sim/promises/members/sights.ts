@@ -39,7 +39,7 @@ export class Sights {
     const status = server !== undefined && this.isSmallWorld() ? server.status() : null;
     if (server === undefined || status === null || status.digest === null || status.rows > largest.rows) return null;
     // A digest leaves out the rows that do not count, and servers may hold different ones.
-    const knowsRest = server.build.release === "current";
+    const knowsRest = !server.isBefore050();
     const key = `${knowsRest} ${status.digest} ${status.rows} ${status.undone.map(({ row }) => row).join()}`;
     if (!this.#lists.has(key)) {
       const { rows } = server.disk.saved();

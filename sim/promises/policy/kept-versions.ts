@@ -30,7 +30,7 @@ export class KeptVersions implements Judge {
     const { processes, loop } = this.#scene.world;
     for (const server of processes) {
       // An earlier release drops the further versions.
-      if (server.build.release !== "current") {
+      if (server.isBefore050()) {
         this.#served.delete(server);
         continue;
       }

@@ -36,7 +36,7 @@ export function afterRestoreJudge(scene: Scene, around: Surroundings): RolloutJu
   return {
     onInput(server, input, effects) {
       const rewind = history.rewinds.findLast((one) => one.server === server);
-      if (rewind === undefined || rewind.signEpoch !== undefined || server.build.release !== "current") return;
+      if (rewind === undefined || rewind.signEpoch !== undefined || server.isBefore050()) return;
       const isOwnRow = (write: Write): boolean => write.type === "row" && write.row.message.origin === server.id;
       const hasSign =
         input.type === "start"

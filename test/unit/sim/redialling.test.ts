@@ -29,7 +29,7 @@ class Mesh {
       genesis: () => genesis,
       isUp: () => !this.#dead.has(index),
       isPaused: () => false,
-      isEarlier: () => false,
+      isBefore050: () => false,
       epoch: () => 1,
       beforeAnswer: nothing,
       noteLinks: nothing,
