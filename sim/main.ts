@@ -17,7 +17,6 @@ import { addMerge } from "./cli/merge-command.ts";
 import { addExplore } from "./cli/explore-command.ts";
 import { addFuzz } from "./cli/fuzz-command.ts";
 import { addImport } from "./cli/import-command.ts";
-import { tuneEngine } from "./cli/engine-flags.ts";
 import { addMutants } from "./cli/mutants-command.ts";
 import { addPlayground } from "./cli/playground-command.ts";
 import { addReal } from "./cli/real-command.ts";
@@ -58,11 +57,19 @@ addImport(root);
 addRehearse(root);
 readTypedValues(root);
 
-root.hook("preAction", tuneEngine);
 exitOnClosedOutput();
-try {
-  await root.parseAsync(process.argv);
-} catch (error) {
+// The built vigosim is a script, so it cannot use `await` at its top level.
+let isDone = false;
+void root
+  .parseAsync(process.argv)
+  .catch(reportFailure)
+  .then(() => (isDone = true));
+// A command that waits for something that never comes must not look as if it had passed.
+process.once("exit", (code) => {
+  if (!isDone && code === 0) process.exitCode = 1;
+});
+
+function reportFailure(error: unknown): void {
   if (error instanceof CommanderError) process.exitCode = error.exitCode === 0 ? 0 : 2;
   else if (error instanceof Error && "syscall" in error) reportUnreadable(error);
   else if (error instanceof LostOrder) refuse(outOfMemory());

@@ -1,4 +1,4 @@
-/** Where vigocli keeps its compiled code when the program belongs to another user. Giving files away needs root. */
+/** Where vigocli and vigosim keep their compiled code. Giving a program to another user needs root. */
 import { execFileSync } from "node:child_process";
 import { chmodSync, chownSync, copyFileSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -42,4 +42,20 @@ test.skipIf(!isRoot).each<[string, (home: string) => void]>([
   spoil(home);
   install()(home, "--version");
   expect(readdirSync(home)).toEqual([]);
+});
+
+test("vigosim plays from the code that its first run has saved, with the same fingerprint", () => {
+  const folder = tempFolder();
+  const built = join(import.meta.dirname, "../../.build/run/sim");
+  copyFileSync(join(built, "main.js"), join(folder, "main.mjs"));
+  copyFileSync(join(built, "program.cjs"), join(folder, "program.cjs"));
+  const scenario = join(import.meta.dirname, "../../scenarios/admission/found-and-join.yaml");
+  const play = (): unknown => {
+    const words = [join(folder, "main.mjs"), "run", scenario, "-o", "jsonl"];
+    return (JSON.parse(execFileSync(process.execPath, words, { encoding: "utf8" })) as { fingerprint: string })
+      .fingerprint;
+  };
+  const savedAt = (): number => statSync(join(folder, "program.run.cjs.cache")).ctimeMs;
+  // A cache that V8 rejects would be written anew.
+  expect([play(), savedAt()]).toEqual([play(), savedAt()]);
 });
