@@ -73,6 +73,8 @@ export function cached(path: string, fill: (folder: string) => void): string {
   const aside = mkdtempSync(`${path}.new-`);
   try {
     fill(aside);
+    // Tests start a fetched Node as other users too.
+    chmodSync(aside, 0o755);
     if (!existsSync(path)) renameSync(aside, path);
     return path;
   } finally {

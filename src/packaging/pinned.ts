@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { readFileSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { buildFailed, cached, runTool } from "./build.ts";
 
 export const nodeVersion = "24.24.0";
@@ -42,4 +42,11 @@ export function pinned(cache: string, name: keyof typeof pins): string {
     runTool(["tar", "-xzf", archive, "--no-same-owner", "--strip-components=1", ...wanted], folder);
     rmSync(archive);
   });
+}
+
+/** The folder with the pinned `node` for this machine. On a system without a pin it is that of the running Node. */
+export function pinnedNodeFolder(cache: string): string {
+  const { platform, arch, execPath } = process;
+  const hasPin = platform === "linux" && (arch === "x64" || arch === "arm64");
+  return hasPin ? join(pinned(cache, `node-linux-${arch}`), "bin") : dirname(execPath);
 }

@@ -1,6 +1,7 @@
 /**
- * Runs the tests of the store and `npm start -- --once` on the oldest and a recent release of each line of Node that
- * `engines` in package.json promises. SQLite comes with Node, so both differ from release to release.
+ * Runs the tests of the store, `npm start -- --once` and some simulations on the oldest and a recent release of each
+ * line of Node that `engines` in package.json promises. SQLite comes with Node, so the first two differ from release to
+ * release. The simulations must not: they have to pass with the fingerprints that the pinned Node 24 gives them.
  *
  *   npm run test:nodes                   all of them but the one that runs this, which the other tests try
  *   npm run test:nodes -- --ends         the oldest and the newest of them
@@ -11,19 +12,22 @@
  */
 import { delimiter, join, resolve } from "node:path";
 import { cached, runTool } from "../build.ts";
+import { nodeVersion, pinnedNodeFolder } from "../pinned.ts";
 import { outcomeOf, runSteps, vitest, type Outcome } from "./steps.ts";
 
 /** The lines 21, 23 and 25 had no long-term support, and are not tried. */
-const pinned = ["20.19.0", "20.20.2", "22.13.0", "22.24.0", "24.0.0", "24.24.0", "26.0.0", "26.15.1"];
+const pinned = ["20.19.0", "20.20.2", "22.13.0", "22.24.0", "24.0.0", nodeVersion, "26.0.0", "26.15.1"];
 /** Holds the binary of one release for this machine, and runs nothing when it is installed. */
 const packageName = `node-${process.platform}-${process.arch}`;
 const folder = resolve(".build", "nodes");
 const storeTests = ["run", "--project=fast", "test/unit/adapters/store", "test/contract/store"];
+const simulated = ["scenarios/admission", "scenarios/freezes", "scenarios/gossip/bridge.yaml"];
 
 const named = process.argv
   .slice(2)
   .flatMap((word) => (word === "--ends" ? pinned.toSpliced(1, pinned.length - 2) : word));
 const versions = named.length > 0 ? named : pinned.filter((version) => version !== process.versions.node);
+const expected = await playOn(pinnedNodeFolder(resolve(".build", "downloads")));
 const steps = versions.map((version) => {
   const bin = fetchRelease(version);
   return { name: version, run: () => tryOn(bin) };
@@ -48,5 +52,26 @@ async function tryOn(bin: string): Promise<Outcome> {
   const environment = { PATH: `${bin}${delimiter}${process.env["PATH"] ?? ""}` };
   const tested = await outcomeOf(join(bin, "node"), [vitest, ...storeTests], environment);
   if (tested.code !== 0) return tested;
-  return outcomeOf("npm", ["start", "--silent", "--", "--once"], environment);
+  const started = await outcomeOf("npm", ["start", "--silent", "--", "--once"], environment);
+  if (started.code !== 0) return started;
+  if (expected.code !== 0) return expected;
+  const played = await playOn(bin);
+  if (played.code !== 0 || played.output === expected.output) return played;
+  return { code: 1, output: `Node ${nodeVersion} played:\n${expected.output}\nThis one played:\n${played.output}` };
+}
+
+/** If all runs pass, the output is their fingerprints. */
+async function playOn(bin: string): Promise<Outcome> {
+  const { code, output } = await outcomeOf(join(bin, "node"), [
+    ".build/run/sim/main.js",
+    "run",
+    ...simulated,
+    "-o",
+    "jsonl",
+  ]);
+  const runs = output.split("\n").filter((line) => line.startsWith("{"));
+  const lines = runs
+    .map((line) => JSON.parse(line) as { file: string; fingerprint: string })
+    .map(({ file, fingerprint }) => `${fingerprint} ${file}\n`);
+  return { code, output: code === 0 ? lines.join("") : output };
 }
