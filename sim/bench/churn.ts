@@ -77,8 +77,8 @@ function playRound(run: ScenarioRun, says: string): Round {
   return { ...required(result, "a round has no result"), warnings };
 }
 
-function trafficOf({ multicast, streamTraffic }: SimWorld): number {
-  return multicast.sentBytes + streamTraffic.bytes;
+function trafficOf({ traffic }: SimWorld): number {
+  return traffic.bytes("sent");
 }
 
 /** The database is what a start loads, with the standby's copy. Runs, journal and replication log have their own limits. */

@@ -57,11 +57,11 @@ export function benchHundred(report: Report, scenario: Scenario): void {
 export function benchGossip(report: Report, { minutes }: { minutes: number }): void {
   const bolts = 100;
   const settleMin = 5;
-  const short = playThrough(spanner(bolts, `${settleMin}m`), { inBytes: true }).run.world.multicast;
-  const long = playThrough(spanner(bolts, `${settleMin + minutes}m`), { inBytes: true }).run.world.multicast;
+  const short = playThrough(spanner(bolts, `${settleMin}m`), { inBytes: true }).run.world.traffic;
+  const long = playThrough(spanner(bolts, `${settleMin + minutes}m`), { inBytes: true }).run.world.traffic;
   const boltSeconds = minutes * 60 * bolts;
-  report("idle_sent_100_bolts", (long.sentBytes - short.sentBytes) / boltSeconds, "B/s");
-  report("idle_received_100_bolts", (long.receivedBytes - short.receivedBytes) / boltSeconds, "B/s");
+  report("idle_sent_100_bolts", (long.bytes("sent") - short.bytes("sent")) / boltSeconds, "B/s");
+  report("idle_received_100_bolts", (long.bytes("received") - short.bytes("received")) / boltSeconds, "B/s");
   report("idle_8_bolts_800", idleBytes(minutes), "B/s");
 }
 
@@ -100,7 +100,7 @@ function idleBytes(minutes: number): number {
   const settleMin = 20;
   const enrollment = `{at: 60s, do: enrol, on: [${boltNames(8).join(", ")}], envoys: 100, hostname: "web{n}.{name}.example.com"}`;
   const { world } = playThrough(spanner(8, `${settleMin}m`, [enrollment]), { inBytes: true }).run;
-  const received = (): number => world.multicast.receivedBytes + world.streamTraffic.bytes;
+  const received = (): number => world.traffic.bytes("received");
   const before = received();
   world.run(world.loop.nowUs + minutes * 60 * secondUs);
   return (received() - before) / (minutes * 60 * 8);

@@ -1,8 +1,9 @@
 /**
- * Measures how the rosters of a run diverge, and how long after the end of its faults they agree again. It looks after
- * each event that has changed a roster and schedules nothing, so its times are exact and the run stays the same.
+ * Measures how the rosters of bolts that can reach each other diverge, and how long after the end of a fault they agree
+ * again. Other faults may go on meanwhile. It looks after each change and schedules nothing, so its times are exact.
  */
-import { hasDeparted } from "../../src/core/roster/view.ts";
+import type { Sample } from "../figures/figures.ts";
+import type { Reach, Side } from "../figures/reach.ts";
 import { spreadsWithinUs } from "../invariants/spreading.ts";
 import { endOfFault } from "../scenario/bounds.ts";
 import { isEverydayFault, lastingKinds, traitsOf, type Fault } from "../scenario/fault-forms.ts";
@@ -15,7 +16,7 @@ import type { SimWorld } from "../world/world.ts";
 /** Without `until`, these are over at once. */
 const restartsAtOnce: ReadonlySet<Fault["fault"]> = new Set(["lose-disk", "disk-lose-tail", "copy-lose-tail"]);
 
-/** The end of a divergence that lasted until no fault was left. */
+/** The end of a divergence that outlasted a fault. */
 interface Recovery {
   readonly healedUs: number;
   readonly afterUs: number;
@@ -34,12 +35,12 @@ export interface Convergence {
 }
 
 export class ConvergenceWatch {
-  /** How often the running members went from equal rosters to different ones. */
+  /** How often members that can reach each other went from equal rosters to different ones. */
   divergences = 0;
   readonly recoveries: Recovery[] = [];
   readonly #world: SimWorld;
+  readonly #reach: Reach;
   readonly #events: readonly ScenarioEvent[];
-  readonly #digests: (string | undefined)[] = [];
   /** Since when a process runs without its bolt: a primary first asks its standby. That time counts. */
   readonly #startingUs = new Map<SimProcess, number>();
   /** The present divergence, and two bolts that show it. */
@@ -48,13 +49,14 @@ export class ConvergenceWatch {
   #needlessHealUs: number | null = null;
 
   /** `events` are the steps and faults so far, a list that grows with the run. */
-  constructor(world: SimWorld, events: readonly ScenarioEvent[]) {
+  constructor(world: SimWorld, reach: Reach, events: readonly ScenarioEvent[]) {
     this.#world = world;
+    this.#reach = reach;
     this.#events = events;
+    reach.listeners.push(() => this.#onChange());
     const { onStep } = world;
     world.onStep = (touched) => {
       onStep?.(touched);
-      this.#afterEvent(touched);
       for (const process of touched) {
         if (!process.isUp() || !isDown(process)) this.#startingUs.delete(process);
         else if (!this.#startingUs.has(process)) this.#startingUs.set(process, world.loop.nowUs);
@@ -75,39 +77,56 @@ export class ConvergenceWatch {
     return { healed_at_ms: this.#needlessHealUs / 1_000, after_ms: null, steps_meanwhile: 0, heals };
   }
 
-  #afterEvent(touched: readonly SimProcess[]): void {
+  /** All recoveries, and the one that is still awaited. */
+  heals(): Sample[] {
+    const what = "equal rosters";
+    const ended = this.recoveries.map(({ healedUs, afterUs }) => ({ what, atUs: healedUs, afterUs }));
     const open = this.#open;
-    const hasLostOne = open !== null && open.pair.some(isDown);
-    let hasChanged = hasLostOne;
-    for (const process of touched) hasChanged = this.#hasChanged(process) || hasChanged;
-    if (!hasChanged) return;
-    const { processes, loop } = this.#world;
-    // A bolt that comes back with the roster that it had may differ from the others by then.
-    for (const process of processes) if (isDown(process)) this.#digests[process.index] = undefined;
-    const shownUs = (process: SimProcess): number => this.#startingUs.get(process) ?? loop.nowUs;
-    const pair = differingPair(processes);
-    this.#open = pair === null ? null : { sinceUs: open?.sinceUs ?? Math.min(...pair.map(shownUs)), pair };
-    if (open === null && pair !== null) this.divergences++;
-    // Nothing has converged if the bolt that differed has died.
-    if (open !== null && pair === null && !hasLostOne) this.#onAgreed({ fromUs: open.sinceUs, toUs: loop.nowUs });
+    const atUs =
+      open && lastEnd(this.#faultsIn({ fromUs: open.sinceUs, toUs: this.#world.loop.nowUs }), this.#world.loop.nowUs);
+    if (open === null || atUs === null) return ended;
+    return [
+      ...ended,
+      { what: `${what} on ${open.pair.map(({ name }) => name).join(" and ")}`, atUs, afterUs: Infinity },
+    ];
   }
 
-  #hasChanged(process: SimProcess): boolean {
-    const digest = process.bolt()?.roster.digest();
-    if (digest === this.#digests[process.index]) return false;
-    this.#digests[process.index] = digest;
-    return true;
+  #onChange(): void {
+    const open = this.#open;
+    const { nowUs } = this.#world.loop;
+    const shownUs = (process: SimProcess): number => this.#startingUs.get(process) ?? nowUs;
+    const pair = differingPair(this.#reach.sides());
+    this.#open = pair === null ? null : { sinceUs: open?.sinceUs ?? Math.min(...pair.map(shownUs)), pair };
+    if (open === null && pair !== null) this.divergences++;
+    if (open !== null && pair === null && !this.#areParted(open.pair))
+      this.#onAgreed({ fromUs: open.sinceUs, toUs: nowUs });
+  }
+
+  /** Nothing has converged if a bolt that differed has died, or is cut off again. */
+  #areParted(pair: readonly SimProcess[]): boolean {
+    const sides = pair.filter((process) => !this.#reach.isOut(process)).map((process) => this.#reach.sideOf(process));
+    return sides.some((side) => side === undefined || side !== sides[0]);
   }
 
   #onAgreed(apart: Span): void {
-    const faults = faultSpans(this.#events).filter((fault) => overlaps(fault, apart));
-    if (faults.length === 0) return;
-    const healedUs = Math.max(...faults.map(({ toUs }) => toUs));
-    if (healedUs <= apart.toUs) {
+    const faults = this.#faultsIn(apart);
+    const healedUs = lastEnd(faults, apart.toUs);
+    if (healedUs !== null) {
       const steps = this.#events.filter((event) => "do" in event && event.do !== "start" && event.at >= healedUs);
       this.recoveries.push({ healedUs, afterUs: apart.toUs - healedUs, steps: steps.length });
-    } else if (apart.toUs - apart.fromUs > spreadsWithinUs) this.#needlessHealUs = healedUs;
+    } else if (apart.toUs - apart.fromUs > spreadsWithinUs)
+      this.#needlessHealUs = lastEnd(faults, Infinity) ?? this.#needlessHealUs;
   }
+
+  #faultsIn(apart: Span): Span[] {
+    return faultSpans(this.#events).filter((fault) => overlaps(fault, apart));
+  }
+}
+
+/** The end of the last of these faults that is over at that moment; null if none is. */
+function lastEnd(faults: readonly Span[], byUs: number): number | null {
+  const ends = faults.flatMap(({ toUs }) => (toUs <= byUs ? toUs : []));
+  return ends.length === 0 ? null : Math.max(...ends);
 }
 
 function isDown(process: SimProcess): boolean {
@@ -146,22 +165,13 @@ function concernsServers(fault: Fault): boolean {
   return traitsOf(fault.fault).scope !== "machine" && !isEverydayFault(fault) && !("envoys" in fault);
 }
 
-/** Two running members of one spanner that disagree. Nobody tells a bolt that is out, so it is not compared. */
-function differingPair(processes: readonly SimProcess[]): SimProcess[] | null {
-  const isOut = ({ id }: SimProcess): boolean =>
-    processes.some((other) => {
-      const view = other.bolt()?.roster.view();
-      return view !== undefined && (hasDeparted(view, id) || view.orphans.has(id));
-    });
-  const firstOf = new Map<string | null, SimProcess>();
-  for (const process of processes) {
-    const roster = process.bolt()?.roster;
-    if (roster === undefined) continue;
-    const { genesis, byId } = roster.view();
-    const first = firstOf.get(genesis);
-    if (!byId.has(process.id) || first?.bolt()?.roster.digest() === roster.digest() || isOut(process)) continue;
-    if (first !== undefined) return [first, process];
-    firstOf.set(genesis, process);
+/** Two bolts of one side that disagree. */
+function differingPair(sides: readonly Side[]): SimProcess[] | null {
+  for (const side of sides) {
+    const [first] = side;
+    const digest = first?.bolt()?.roster.digest();
+    const other = side.find((process) => process.bolt()?.roster.digest() !== digest);
+    if (first !== undefined && other !== undefined) return [first, other];
   }
   return null;
 }

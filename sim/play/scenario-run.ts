@@ -24,6 +24,8 @@ import { LoadWatch, needsLoadWatch } from "../scenario/load-watch.ts";
 import type { HeldInvite } from "../scenario/steps/operator.ts";
 import { CheckInCounter } from "./check-in-counter.ts";
 import { Strikes } from "./strikes.ts";
+import { Reach } from "../figures/reach.ts";
+import { FigureWatch } from "../figures/watch.ts";
 import { ConvergenceWatch } from "./convergence.ts";
 
 /** The answer to an operator; `no process` when the bolt was down. */
@@ -51,6 +53,7 @@ export class ScenarioRun {
   readonly checker: Checker;
   readonly model: Model;
   readonly convergence: ConvergenceWatch;
+  readonly figures: FigureWatch;
   /** Undefined in a scenario in which work takes no time. */
   readonly load: LoadWatch | undefined;
   readonly dryRuns = new DryRuns();
@@ -98,7 +101,10 @@ export class ScenarioRun {
       excuse: (limitation) => checker.excuse(limitation),
       judges: (assertion, isDue) => checker.judges(assertion, isDue),
     });
-    this.convergence = new ConvergenceWatch(world, this.model.history.events);
+    const reach = new Reach(world);
+    this.convergence = new ConvergenceWatch(world, reach, this.model.history.events);
+    const hasHadFault = (): boolean => this.strikes.hasBegun();
+    this.figures = new FigureWatch({ world, reach, hasHadFault, heals: () => this.convergence.heals() });
   }
 
   add(name: string, process: SimProcess): void {

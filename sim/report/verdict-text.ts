@@ -4,6 +4,7 @@ import type { LoadFigures } from "../scenario/load-watch.ts";
 import type { Verdict } from "../play/play.ts";
 import { oracleNames, violationText } from "../invariants/violation.ts";
 import type { Convergence } from "../play/convergence.ts";
+import type { Figures } from "../figures/figures.ts";
 import { countText } from "../../src/adapters/wording/amount-text.ts";
 import { spelledOutcome } from "../scenario/spellings.ts";
 import { append } from "../../src/core/kernel/collections.ts";
@@ -57,6 +58,8 @@ export interface RunReport {
   readonly unjudged?: string;
   /** Left out unless a fault kept the rosters of a simulated run apart, and they agree at the end. */
   readonly convergence?: Convergence;
+  /** Left out if nothing was played. */
+  readonly figures?: Figures;
   /** Left out if work takes no time. */
   readonly load?: LoadFigures;
   readonly events: number;
@@ -92,6 +95,7 @@ export function reportOf(
     ...(verdict.warnings !== undefined && file !== "" && { warnings: verdict.warnings }),
     ...(verdict.unjudged !== undefined && { unjudged: verdict.unjudged }),
     ...(verdict.convergence !== undefined && { convergence: verdict.convergence }),
+    ...(verdict.figures !== undefined && { figures: verdict.figures }),
     ...(verdict.load !== undefined && { load: verdict.load }),
     events: verdict.events,
     simulated_ms: verdict.simulatedMs,

@@ -25,6 +25,7 @@ import { events } from "./kinds.ts";
 import { Deadline } from "./line-calls.ts";
 import type { Cargo, Flow, Lines, Parcel } from "./lines.ts";
 import { boltsMax, type LinkConditions } from "./link-conditions.ts";
+import type { Carried, Traffic } from "./traffic.ts";
 
 /** The time without a byte after which a stream nearby counts as dead, µs. Earlier releases allow no stream more. */
 export const silenceUs = 1_000 * silenceTimes.silence;
@@ -48,14 +49,13 @@ export interface NetworkContext {
   readonly conditions: LinkConditions;
   readonly lines: Lines;
   readonly inBytes: boolean;
-  /** The bytes of all frames so far, when packets travel as bytes. */
-  readonly traffic: { bytes: number };
+  readonly traffic: Traffic;
 }
 
 type Message =
   | { readonly type: "say"; readonly packet: Packet<Frame> }
   | ({ readonly type: "request"; readonly packet: Packet<Frame>; readonly timeout: Micros } & OfCall)
-  | ({ readonly type: "reply"; readonly packet: Received<Frame>; readonly cargo?: Cargo | undefined } & OfCall);
+  | ({ readonly type: "reply"; readonly packet: Carried<Frame>; readonly cargo?: Cargo | undefined } & OfCall);
 
 interface OfCall {
   readonly id: number;
@@ -186,6 +186,7 @@ export class Connection {
     const end = this.ends[side];
     if (!this.isOpen || !end.isUp || end.epoch !== end.endpoint.epoch()) return;
     const from = this.ends[side === 0 ? 1 : 0].endpoint.id;
+    this.#network.traffic.onFrame(end.endpoint.index, "received", message.packet);
     switch (message.type) {
       case "say":
         if (end.isAnnounced) end.endpoint.run((driver) => driver.onMessage(from, this.#arrival(message.packet)));
@@ -292,7 +293,7 @@ export class Connection {
     const to = from === 0 ? 1 : 0;
     this.#network.loop.probe?.network?.onFrame(this.ends[from].endpoint.index, this.ends[to].endpoint.index, message);
     if (!this.isOpen) return;
-    if (this.#network.inBytes) this.#network.traffic.bytes += sizeOf(message);
+    this.#network.traffic.onFrame(this.ends[from].endpoint.index, "sent", message.packet);
     const { blocked } = this.ends[to];
     if (!this.#isCut(to) && blocked.length === 0) return this.#carry(to, message, 0);
     this.#network.conditions.strike(this.ends[from].endpoint.index, this.ends[to].endpoint.index, "cut");

@@ -1,4 +1,5 @@
 /** The interfaces through which simulated processes and agents use the world around them. */
+import type { AgentOutcome } from "../../src/core/agent/machine.ts";
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { Observer } from "../../src/core/driver/driver.ts";
@@ -82,6 +83,16 @@ export interface AgentHabits {
   readonly spread?: boolean | undefined;
 }
 
+/** Follows whether machines are served. */
+export interface ServiceWatch<Envoy> {
+  /** Called when the request that the agent has sent at `askedUs` ends. */
+  onOutcome(envoy: Envoy, askedUs: number, outcome: AgentOutcome): void;
+  /** Called when the process that serves the agent has ended, which the agent may not know yet. */
+  onBoltLost(envoy: Envoy): void;
+  /** Called when the agent itself ends. */
+  onEnd(envoy: Envoy): void;
+}
+
 /** The services of the simulated world for an agent. */
 export interface EnvoyContext<Envoy, Process> {
   readonly loop: Loop;
@@ -98,6 +109,7 @@ export interface EnvoyContext<Envoy, Process> {
   onServed(envoy: Envoy, by: Process): void;
   /** Called when a bolt answers a request of the agent, in time or not. */
   onBoltReply(envoy: Envoy, by: Process, request: AgentRequest, reply: AgentReply): void;
+  serviceWatch(): ServiceWatch<Envoy> | null;
   onRun(envoy: Envoy, run: AppliedRun): void;
   /** `message` is the request that it asks, or the reply that it is answered. */
   onAgent(envoy: Envoy, act: AgentAct, message?: AgentRequest | AgentReply): void;

@@ -81,6 +81,7 @@ export type AgentDisk = Pick<SimEnvoy, "saved" | "work" | "unfinished" | "interv
 /** The current request; answers to earlier ones are ignored. */
 interface OpenRequest {
   readonly id: number;
+  readonly askedUs: number;
   /** The moment at which the request times out, µs. */
   readonly lateUs: number;
   readonly handshakeMs: number;
@@ -406,6 +407,7 @@ export class SimEnvoy implements AgentPorts {
 
   /** Crashes now; its disk stays. */
   crash(): void {
+    this.#context.serviceWatch()?.onEnd(this);
     this.#endStream();
     for (const target of this.#connections?.keys() ?? []) this.#closeConnections(target, null);
     this.#driver?.die();
@@ -483,6 +485,7 @@ export class SimEnvoy implements AgentPorts {
     if (this.#connections?.has(from) === true)
       this.#closeConnections(from, withPower ? null : this.#delayUs(from.index, this.site));
     if (this.servedBy !== bolt || this.#driver === null) return;
+    this.#context.serviceWatch()?.onBoltLost(this);
     const way = withPower ? null : this.#delayUs(from.index, this.site);
     this.#later(way ?? silenceUs, () => {
       if (this.servedBy !== bolt) return;
@@ -785,7 +788,8 @@ export class SimEnvoy implements AgentPorts {
     const told = this.#gate !== null && asked.type === "check-in" ? this.#gate.tell(asked) : asked;
     const request = this.installation?.stamp(told) ?? told;
     const { loop, inBytes } = this.#context;
-    const open: OpenRequest = { id: ++this.#requestId, lateUs: loop.nowUs + timeout, handshakeMs, request };
+    const { nowUs } = loop;
+    const open: OpenRequest = { id: ++this.#requestId, askedUs: nowUs, lateUs: nowUs + timeout, handshakeMs, request };
     let target: SimProcess | undefined;
     for (const address of endpoint.addresses) if (target?.isUp() !== true) target = this.#context.byAddress(address);
     if (target === undefined || !target.isUp()) return this.#unreachable(open);
@@ -908,12 +912,13 @@ export class SimEnvoy implements AgentPorts {
   }
 
   /** Gives the agent the outcome of its current request. Any further outcome of that request is ignored. */
-  #answer({ id, onLine }: OpenRequest, outcome: AgentOutcome): void {
+  #answer({ id, askedUs, onLine }: OpenRequest, outcome: AgentOutcome): void {
     onLine?.end();
     if (id !== this.#requestId) return;
     this.#requestId++;
     this.isAsking = false;
     this.isUnanswered = !outcome.ok;
+    this.#context.serviceWatch()?.onOutcome(this, askedUs, outcome);
     this.#context.loop.probe?.onAgentOutcome(this.hostname, outcome);
     // The agent closes a connection on which it got no answer.
     if (!outcome.ok) this.servedBy = this.#connectedTo = null;

@@ -18,9 +18,6 @@ export interface Captured {
 const capturedMax = 256;
 
 export class Multicast {
-  /** Bytes sent and received so far, when packets travel as bytes. */
-  sentBytes = 0;
-  receivedBytes = 0;
   readonly #loop: Loop;
   readonly #random: SimRandom;
   readonly #conditions: LinkConditions;
@@ -51,7 +48,6 @@ export class Multicast {
     const segment = this.#segments[from];
     const kept = this.#watched.get(from);
     if (kept !== undefined && kept.length < capturedMax) kept.push({ from, bytes: packet.bytes() });
-    if (this.#inBytes) this.sentBytes += packet.bytes().length;
     for (let to = 0; to < this.#segments.length; to++) {
       if (to !== from && this.#segments[to] === segment) this.#sendCopy(from, to, packet);
     }
@@ -105,9 +101,7 @@ export class Multicast {
   }
 
   #arrival(packet: Packet<DatagramMessage>): Received<DatagramMessage> {
-    if (!this.#inBytes) return packet;
-    this.receivedBytes += packet.bytes().length;
-    return { bytes: packet.bytes() };
+    return this.#inBytes ? { bytes: packet.bytes() } : packet;
   }
 
   #isLost(link: LinkState, pair: number): boolean {

@@ -33,10 +33,11 @@ import { simulatedOrder, wordOf } from "./order-words.ts";
 import { SimProcess } from "./process.ts";
 import { Recordings } from "./recordings.ts";
 import { Streams, type Directory } from "./streams.ts";
-import type { AgentHabits, EnvoyContext, JoinCall, ProcessContext, Watch } from "./context.ts";
+import type { AgentHabits, EnvoyContext, JoinCall, ProcessContext, ServiceWatch, Watch } from "./context.ts";
 import { Lines } from "./lines.ts";
 import { LinkConditions } from "./link-conditions.ts";
 import { settingSharer } from "./disk.ts";
+import { Traffic, type Carried } from "./traffic.ts";
 import { Calm, fullLine } from "./calm.ts";
 import { nameToAsk } from "../../src/core/agent/contact.ts";
 
@@ -84,7 +85,7 @@ export class SimWorld {
   readonly harms: Harms;
   readonly multicast: Multicast;
   readonly streams: Streams;
-  readonly streamTraffic: { bytes: number } = { bytes: 0 };
+  readonly traffic: Traffic;
   readonly recordings = new Recordings();
   readonly processes: SimProcess[] = [];
   readonly envoys: SimEnvoy[] = [];
@@ -99,6 +100,9 @@ export class SimWorld {
   readonly advice: { readonly server: SimProcess; readonly next: string }[] = [];
   /** Called after every event with the bolts whose state may have changed. */
   onStep: ((touched: readonly SimProcess[]) => void) | null = null;
+  /** Called when the network has changed, or a process has ended, was paused or goes on. */
+  onReach: (() => void) | null = null;
+  serviceWatch: ServiceWatch<SimEnvoy> | null = null;
   onRewind: ProcessContext<SimProcess>["onRewind"] | null = null;
   onNote: ((noted: NoteEvent) => void) | null = null;
   /** Called when a bolt serves an envoy, before the answer leaves. */
@@ -143,8 +147,9 @@ export class SimWorld {
       else this.calm.end(({ cause }) => cause === "cut-off");
     };
     this.multicast = new Multicast(this.loop, this.random, this.conditions, options.inBytes);
-    const { loop, random, conditions, lines } = this;
-    this.#network = { loop, random, conditions, lines, inBytes: options.inBytes, traffic: this.streamTraffic };
+    this.traffic = new Traffic(options.inBytes);
+    const { loop, random, conditions, lines, traffic } = this;
+    this.#network = { loop, random, conditions, lines, inBytes: options.inBytes, traffic };
     this.streams = new Streams(this.#network, this.#directory());
     this.#processContext = this.#makeContext();
     this.#envoyContext = {
@@ -163,6 +168,7 @@ export class SimWorld {
         this.onServed?.(served, by);
       },
       onBoltReply: (envoy, by, request, reply) => this.onBoltReply?.(envoy, by, request, reply),
+      serviceWatch: () => this.serviceWatch,
       onRun: (envoy, run) => this.onRun?.(envoy, run),
       onAgent: (envoy, act, message) => this.onAgent?.(envoy, act, message),
       onPlaceSaved: (kept, hasMoved) => {
@@ -271,6 +277,7 @@ export class SimWorld {
   conditionsChanged(): void {
     this.lines.onConditions();
     this.streams.onConditions();
+    this.onReach?.();
   }
 
   byId(id: BoltId): SimProcess | undefined {
@@ -317,8 +324,10 @@ export class SimWorld {
   #handle(kind: number, bolt: number, peer: number, payload: unknown): void {
     switch (kind) {
       case events.datagram: {
-        const arrival = payload as Received<DatagramMessage>;
-        this.processes[bolt]?.run((driver) => driver.onDatagram(arrival, `10.0.0.${peer}`));
+        const arrival = payload as Carried<DatagramMessage>;
+        const process = this.processes[bolt];
+        if (process?.isUp() === true) this.traffic.onDatagram(bolt, "received", arrival);
+        process?.run((driver) => driver.onDatagram(arrival, `10.0.0.${peer}`));
         break;
       }
       case events.frame:
@@ -366,7 +375,10 @@ export class SimWorld {
       streams: this.streams,
       watch,
       recorderOf: ({ name }) => this.recordings.recorderOf(name) ?? recorderOf?.(name) ?? null,
-      multicast: (from, datagram) => this.multicast.send(from.index, datagram),
+      multicast: (from, datagram) => {
+        this.traffic.onDatagram(from.index, "sent", datagram);
+        this.multicast.send(from.index, datagram);
+      },
       join: (from, call) => this.#join(from, call),
       push: (from, to, timeout, done, job) => {
         const envoy = this.#envoysById.get(to);
@@ -383,6 +395,7 @@ export class SimWorld {
       onExit: (process, bolt, withPower) => {
         this.streams.onExit(process, withPower);
         for (const envoy of this.envoys) envoy.onBoltExit(bolt, process, withPower);
+        this.onReach?.();
       },
       touched: (process) => {
         if (!this.#touched.includes(process)) this.#touched.push(process);

@@ -36,7 +36,7 @@ test("SM-3 in bytes with real signatures the same members see the same roster", 
   const real = playLines(story, { inBytes: true, realCrypto: true });
   expect(fast.ok).toBe(true);
   expect(real.ok).toBe(true);
-  expect(real.run.world.multicast.sentBytes).toBeGreaterThan(1_000);
+  expect(real.run.world.traffic.bytes("sent")).toBeGreaterThan(1_000);
 });
 
 // Forty worlds: on a busy machine they take more than the minute that a test has.

@@ -5,6 +5,7 @@ import type { Endpoint } from "../../../sim/world/endpoint.ts";
 import { LinkConditions } from "../../../sim/world/link-conditions.ts";
 import { SimRandom } from "../../../sim/world/sim-random.ts";
 import { Lines } from "../../../sim/world/lines.ts";
+import { Traffic } from "../../../sim/world/traffic.ts";
 import { Streams } from "../../../sim/world/streams.ts";
 import { required } from "../../../src/core/kernel/assert.ts";
 import type { BoltId, RowId } from "../../../src/core/kernel/id.ts";
@@ -42,7 +43,7 @@ class Mesh {
         conditions: this.#conditions,
         lines: new Lines(this.#loop, this.#conditions),
         inBytes: false,
-        traffic: { bytes: 0 },
+        traffic: new Traffic(false),
       },
       {
         byAddress: (address) => this.#ends[(this.#lookedUp = Number(address))],
