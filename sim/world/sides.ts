@@ -1,9 +1,13 @@
 /** Which servers can reach each other now, directly or through others, by the faults of the network alone. */
 import type { LinkConditions } from "./link-conditions.ts";
-import type { SimProcess } from "./process.ts";
+
+/** A simulated server or a real one, by its number in the conditions of the network. */
+interface Placed {
+  readonly index: number;
+}
 
 /** Whether two servers can have a stream. That takes both directions, and an address at which one of them answers. */
-export function canLink(a: SimProcess, b: SimProcess, conditions: LinkConditions): boolean {
+export function canLink(a: Placed, b: Placed, conditions: LinkConditions): boolean {
   if (conditions.link(a.index, b.index).cutsStreams || conditions.link(b.index, a.index).cutsStreams) return false;
   return [a, b].some(({ index }) => conditions.link(index, index).answeredBy === index);
 }
@@ -12,10 +16,10 @@ export function canLink(a: SimProcess, b: SimProcess, conditions: LinkConditions
  * Splits servers into the groups that streams connect. Only these servers pass anything on, so name the running members
  * of one spanner. Multicast alone connects nobody, since a bolt fetches what it has missed over a stream.
  */
-export function sidesOf(servers: readonly SimProcess[], conditions: LinkConditions): SimProcess[][] {
+export function sidesOf<Server extends Placed>(servers: readonly Server[], conditions: LinkConditions): Server[][] {
   if (!conditions.hasFaults()) return servers.length === 0 ? [] : [[...servers]];
   const left = new Set(servers);
-  const sides: SimProcess[][] = [];
+  const sides: Server[][] = [];
   for (const first of left) {
     const side = [first];
     left.delete(first);

@@ -248,6 +248,14 @@ export const parts: readonly Part[] = [
     load: async () => (await import("./serf.ts")).benchSerf,
   }),
   part({
+    name: "two-worlds",
+    measures: "five simulated bolts beside five real ones: noticing a split, its heal, and writes under loss",
+    sizes: { rounds: 1 },
+    kind: "real",
+    onlyNamed: "it takes six minutes, and needs root",
+    load: async () => (await import("./two-worlds.ts")).benchTwoWorlds,
+  }),
+  part({
     name: "wan",
     measures: "real bolts and agents on slow, distant and lossy lines, beside curl; trial=N for one of the seven",
     sizes: { trial: 0, runs: 3 },

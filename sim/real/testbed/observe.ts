@@ -152,7 +152,7 @@ export class RealObserver implements ObservedRun {
   }
 
   pending(): readonly string[] {
-    return [...this.#run.pending].filter(({ server }) => !server.isPaused).map(({ what }) => what);
+    return [...this.#run.pending].filter(({ server }) => !server.isPaused).map(({ name, server }) => `${name} on ${server.name}`);
   }
 
   /**

@@ -52,7 +52,7 @@ export async function noteOrder(
   { name, step }: RealOrder,
   carryOut: () => Promise<Answer>,
 ): Promise<Answer> {
-  const pending = { what: `${name} on ${server.name}`, server };
+  const pending = { name, server };
   run.pending.add(pending);
   await server.started();
   const { process } = server;

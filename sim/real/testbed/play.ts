@@ -15,6 +15,8 @@ import { SimRandom, randomStreams } from "../../world/sim-random.ts";
 import { planDamage } from "./damage.ts";
 import { performFault } from "./faults.ts";
 import { differences, factsOf } from "./final-state.ts";
+import type { Figures } from "../../figures/figures.ts";
+import { Meter } from "./meter.ts";
 import { RealObserver, needsEveryLook } from "./observe.ts";
 import { RealRun } from "./real-run.ts";
 import { stepIds, type Rehearsal } from "./rehearsal.ts";
@@ -39,6 +41,7 @@ export interface RealPlay {
 }
 
 export interface RealVerdict extends Omit<Verdict, "checkpoints" | "records" | "run"> {
+  readonly figures: Figures;
   readonly logEntries: readonly LogEntry[];
 }
 
@@ -56,18 +59,21 @@ export async function playReal(play: RealPlay): Promise<RealVerdict> {
   const run = new RealRun(scenario, folder, site, new Schedule(AbortSignal.any([play.signal, ended.signal])));
   play.onProgress?.(0);
   const progress = setInterval(() => play.onProgress?.(run.schedule.nowUs), progressEveryMs);
+  const meter = new Meter(run);
   try {
     await run.open();
     await run.schedule.finishWork(workMs);
-    const referee = new Referee(run, play);
+    const referee = new Referee(run, play, meter);
     await referee.watch();
     return verdictOf(
       run,
       play,
       namerBy(() => referee.names),
+      meter.figures(run.schedule.nowUs >= endOf(scenario)),
     );
   } finally {
     clearInterval(progress);
+    meter.stop();
     ended.abort();
     await run.close();
     await site.close();
@@ -80,10 +86,12 @@ class Referee {
   readonly names = new Map<string, string>();
   readonly #run: RealRun;
   readonly #play: RealPlay;
+  readonly #meter: Meter;
   readonly #observer: RealObserver;
   readonly #expectations: Expectations;
 
-  constructor(run: RealRun, play: RealPlay) {
+  constructor(run: RealRun, play: RealPlay, meter: Meter) {
+    this.#meter = meter;
     this.#run = run;
     this.#play = play;
     this.#observer = new RealObserver(run);
@@ -116,7 +124,7 @@ class Referee {
       for (const { disk } of this.#run.servers.values()) if (disk?.isFull === true) disk.fill();
       if (atUs <= busyUntilUs && !isWatched) continue;
       await this.#look(atUs);
-      quiet = atUs > busyUntilUs && this.#isSettled() ? quiet + 1 : 0;
+      quiet = atUs > busyUntilUs && this.#isSettled() && !this.#meter.isAwaiting() ? quiet + 1 : 0;
       if (quiet === quietChecks) return this.#expectations.finish();
     }
     await schedule.advance(endOf(scenario));
@@ -135,6 +143,7 @@ class Referee {
     for (const event of scenario.steps) {
       schedule.at(event.at, async () => {
         if (this.#play.rehearsal.idleBefore.has(event)) await schedule.finishWork(workMs);
+        await this.#meter.beforeEvent("fault" in event);
         run.log("do" in event ? "step" : "fault", "", eventText(event));
         if ("do" in event) return playStep(event, realOperator(run, successOf(event)));
         return performFault(run, event, (bound) => random.below(randomStreams.crash, 0xffff, bound));
@@ -168,7 +177,7 @@ class Referee {
   }
 }
 
-function verdictOf(run: RealRun, { seed, isStrict }: RealPlay, named: (text: string) => string): RealVerdict {
+function verdictOf(run: RealRun, { seed, isStrict }: RealPlay, named: (text: string) => string, figures: Figures): RealVerdict {
   const { scenario, schedule } = run;
   const refusals = refusalsOf(run, schedule.nowUs);
   if (isStrict) for (const text of strictViolations(scenario, refusals)) run.fail("strict", "", text);
@@ -180,6 +189,7 @@ function verdictOf(run: RealRun, { seed, isStrict }: RealPlay, named: (text: str
     ok: violations.length === 0,
     violations,
     refusals,
+    figures,
     logEntries,
     events: logEntries.length,
     simulatedMs: Math.round(schedule.nowUs / 1_000),

@@ -34,7 +34,7 @@ export class RealRun implements MachineContext {
   readonly joinAnswers = new Map<string, string>();
   readonly refusedOrders: RefusedOrder[] = [];
   /** The orders that have no answer yet. */
-  readonly pending = new Set<{ readonly what: string; readonly server: RealServer }>();
+  readonly pending = new Set<{ readonly name: string; readonly server: RealServer }>();
   readonly eventLog = new EventLog();
   readonly violations = new Violations();
   #machines = 0;
