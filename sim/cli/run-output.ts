@@ -4,7 +4,8 @@ import { reportPage, viewerAssets, type ReportedRun } from "../report/page.ts";
 import { junitOfRuns } from "./junit.ts";
 import type { OutputFormat } from "./option-values.ts";
 import { unwrittenText, whyUnwritable, writePieces } from "../host/out-file.ts";
-import { convergenceSummaries, linesOf, repeatCommand, summaryOf, type RunMode } from "../report/verdict-text.ts";
+import { figureSummaries } from "../report/figure-summaries.ts";
+import { linesOf, repeatCommand, summaryOf, type RunMode } from "../report/verdict-text.ts";
 
 export interface OutputOptions extends RunMode {
   readonly junit?: string;
@@ -49,8 +50,7 @@ export class RunOutput {
     if (output === "json") process.stdout.write(jsonText({ runs, ...more }));
     if (output === "text") {
       // A random scenario has no file, and is another one with each seed.
-      for (const line of convergenceSummaries(runs.filter(({ file }) => file !== "")))
-        process.stdout.write(`${line}\n`);
+      for (const line of figureSummaries(runs.filter(({ file }) => file !== ""))) process.stdout.write(`${line}\n`);
       process.stdout.write(summaryOf(runs, this.#hasUnprinted));
     }
     if (junit !== undefined) reportUnwritten(writePieces(junit, [junitOfRuns(runs)]));

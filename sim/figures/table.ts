@@ -12,17 +12,20 @@ export type FigureValue = number | "never" | null;
 export interface FigureKind {
   readonly unit: FigureUnit;
   readonly about: string;
+  /** The delays that it sums up, if any. */
+  readonly of?: DelayName;
   readonly read: (figures: Figures) => FigureValue;
   /** Why the value of this run may be far from that of real servers. */
   readonly caveat?: (figures: Figures) => string | undefined;
 }
 
-type DelayName = Exclude<keyof Figures, "traffic">;
+export type DelayName = Exclude<keyof Figures, "traffic">;
 
 function time(of: DelayName, which: keyof Delays & `${string}_ms`, about: string): FigureKind {
   return {
     unit: "ms",
     about,
+    of,
     read: ({ [of]: delays }) => {
       if (delays === undefined) return null;
       // Machines that were always served have been measured too.
@@ -52,6 +55,7 @@ export const figureTable = {
   write_worst: time("write_spread", "worst_ms", "The longest time of a write to all members that it can reach."),
   writes_never: {
     unit: "count",
+    of: "write_spread",
     about: "The writes that some member within their reach still lacked at the end.",
     read: ({ write_spread: { count, never } }) => (count === 0 ? null : never),
   },
@@ -64,6 +68,7 @@ export const figureTable = {
   unserved_worst: time("unserved", "worst_ms", "The longest time for which a machine was not served."),
   machines_unserved: {
     unit: "count",
+    of: "unserved",
     about: "The machines that were not served at some time.",
     read: ({ unserved }) => unserved?.machines ?? null,
   },

@@ -12,7 +12,7 @@ import { parseHostname } from "../../src/core/pattern/hostname.ts";
 import { isAbsent } from "../../src/core/policy/merge.ts";
 import { kinds } from "../../src/core/policy/resource.ts";
 import { servingBolts } from "../invariants/placements.ts";
-import { stateOf } from "../scenario/expectations.ts";
+import { statesIn } from "../scenario/expectations.ts";
 import type { Scenario } from "../scenario/grammar.ts";
 import { Hostnames } from "../scenario/hostnames.ts";
 import { isLoadState, type LoadState } from "../scenario/load-forms.ts";
@@ -44,7 +44,7 @@ export function worldOf(course: Course): World {
     const { expect = [] } = content;
     const asked = { at: durationText(micros(course.nowUs)), expect: JSON.parse(json) as unknown };
     const { scenario } = scriptOf({ ...content, expect: [...expect, asked] }, `expect[${expect.length}].expect`);
-    const state = stateOf(required(scenario.expect.at(-1), "an expectation was added, and there is none"));
+    const state = required(statesIn(scenario.expect).at(-1), "an expectation was added, and there is none");
     if (isLoadState(state)) requireMeasured(state, course.script.scenario);
     return state;
   });
@@ -72,7 +72,7 @@ export function worldOf(course: Course): World {
 function requireMeasured(state: LoadState, scenario: Scenario): void {
   if (!needsLoadWatch(scenario)) throw wrongCall("This run does not measure load.", "set bolts.speed to 100%");
   if (!("since" in state) || state.since === 0) return;
-  if (!scenario.expect.map(stateOf).some((one) => "load_of" in one && one.since === state.since))
+  if (!statesIn(scenario.expect).some((one) => "load_of" in one && one.since === state.since))
     throw wrongCall("This run does not measure load since that moment.", "give the same since to a state in expect");
 }
 

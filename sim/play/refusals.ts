@@ -4,7 +4,7 @@
  */
 import { endOf } from "../scenario/bounds.ts";
 import type { Expectation } from "../scenario/expectation-forms.ts";
-import { stateOf } from "../scenario/expectations.ts";
+import { stateOf, statesIn } from "../scenario/expectations.ts";
 import type { Scenario } from "../scenario/grammar.ts";
 import { everyBoltName } from "../scenario/load.ts";
 import type { RefusedOrder, ScenarioRun } from "./scenario-run.ts";
@@ -52,8 +52,8 @@ export function strictViolations(scenario: Scenario, refusals: readonly RunRefus
     "refusals that no expectation asks for": refusals.filter(({ isExpected }) => !isExpected).length,
     "expectations after the end of the run": scenario.expect.filter((one) => "at" in one && one.at > endOf(scenario))
       .length,
-    "expectations of checks that do not exist": scenario.expect.filter(
-      (one) => unknownCheck(stateOf(one), bolts) !== null,
+    "expectations of checks that do not exist": statesIn(scenario.expect).filter(
+      (state) => unknownCheck(state, bolts) !== null,
     ).length,
   };
   return Object.entries(counts).flatMap(([what, count]) => (count === 0 ? [] : `${what}: ${count}`));

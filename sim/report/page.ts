@@ -1,6 +1,5 @@
 /** The report that `vigosim run --report` writes: one HTML file that needs nothing else, and no network. */
 import {
-  convergenceSummaries,
   convergenceText,
   repeatCommand,
   spanText,
@@ -8,6 +7,8 @@ import {
   type RunReport,
   type RunMode,
 } from "./verdict-text.ts";
+import { figureSummaries } from "./figure-summaries.ts";
+import { figureSummary, figureTables } from "./figure-tables.ts";
 import type { LogEntry } from "../play/event-log.ts";
 import type { MachineEntry, MachineHistory } from "./machine-log.ts";
 import { Markup, markup } from "./markup.ts";
@@ -32,6 +33,8 @@ const columns = ["verdict", "scenario", "seed", "simulated", "events", "fingerpr
 
 /** The largest number of rows in the table; failed runs come first. */
 const rowsMax = 2_000;
+/** With more runs than this, their figures are folded. */
+const unfoldedMax = 2;
 
 /** The script and the styles of a report, as the build has left them beside this file. */
 export function viewerAssets(): Assets {
@@ -57,23 +60,23 @@ export function reportPage(
 <table>
 <thead><tr>${columns.map((column) => markup`<th>${column}</th>`)}</tr></thead>
 <tbody>
-${shown.map(({ report }) => rowOf(report, mode))}
+${shown.map(({ report }) => rowOf(report, mode, runs.length <= unfoldedMax))}
 </tbody>
 </table>
 ${more === 0 ? "" : markup`<p>${rest}</p>`}
-${convergenceSummaries(runs.map(({ report }) => report)).map((line) => markup`<p>${line}</p>`)}
+${figureSummaries(runs.map(({ report }) => report)).map((line) => markup`<p>${line}</p>`)}
 ${runs.flatMap((run) => sectionOf(run, mode) ?? [])}
 </main>`;
   return singleFilePage(`vigosim: ${count}, ${verdict}`, body, assets);
 }
 
-function rowOf(run: RunReport, mode: RunMode): Markup {
+function rowOf(run: RunReport, mode: RunMode, isUnfolded: boolean): Markup {
   const { scenario, seed, simulated_ms, events, fingerprint, unjudged } = run;
   const caveat =
     unjudged === undefined ? "" : markup` <span class="quiet">(no oracle judged the end: ${unjudged})</span>`;
   const converged = convergenceText(run);
   const warnings = warningLines(run).map((line) => markup`<div class="warning">${line}</div>`);
-  return markup`<tr><td>${verdictOf(run)}</td><td>${scenario}${caveat}${converged === null ? "" : markup`<div class="quiet">${converged}</div>`}${warnings}</td><td>${seed}</td>
+  return markup`<tr><td>${verdictOf(run)}</td><td>${scenario}${caveat}${converged === null ? "" : markup`<div class="quiet">${converged}</div>`}${warnings}${figureSummary(run, isUnfolded)}</td><td>${seed}</td>
 <td>${spanText(simulated_ms)}</td><td>${events}</td><td><code>${fingerprint}</code></td>
 <td><code>${repeatCommand(run, mode)}</code></td></tr>`;
 }
@@ -125,6 +128,7 @@ ${spaceTime(timeline)}
 </div>
 </div>
 ${faults.length === 0 ? "" : markup`<h3>What the faults struck</h3><ul>${faults}</ul>`}
+${run.figures === undefined ? "" : figureTables(run.figures)}
 ${(timeline.machines ?? []).map(machineOf)}
 <h3>The story</h3>
 ${timeline.logEntries.length === 0 ? markup`<p>Nothing was logged.</p>` : logTable(timeline)}

@@ -7,7 +7,8 @@ import type { Convergence } from "../play/convergence.ts";
 import type { Figures } from "../figures/figures.ts";
 import { countText } from "../../src/adapters/wording/amount-text.ts";
 import { spelledOutcome } from "../scenario/spellings.ts";
-import { append } from "../../src/core/kernel/collections.ts";
+import { comparisonLines, type ComparedFigure } from "../figures/comparison.ts";
+import { figureLines } from "../figures/text.ts";
 
 /** Options that all runs of a command share. */
 export interface RunMode {
@@ -19,6 +20,8 @@ export interface RunMode {
   readonly strict?: boolean;
   /** A run ends at the first check after a violation. */
   readonly failFast?: boolean;
+  /** The overrides of `--set`, each as NAME=VALUE. */
+  readonly set?: readonly string[];
 }
 
 export const realNetworks = ["loopback", "netns"] as const;
@@ -60,6 +63,8 @@ export interface RunReport {
   readonly convergence?: Convergence;
   /** Left out if nothing was played. */
   readonly figures?: Figures;
+  /** The figures that a real run has measured, beside those of its simulation. A simulated run lacks this field. */
+  readonly comparison?: readonly ComparedFigure[];
   /** Left out if work takes no time. */
   readonly load?: LoadFigures;
   readonly events: number;
@@ -107,21 +112,35 @@ export function reportOf(
 /** The command that repeats the run, quoted for a shell. */
 export function repeatCommand(
   { file, seed, on }: Pick<RunReport, "file" | "seed" | "on">,
-  { bytes, realCrypto, strict, failFast }: RunMode,
+  { bytes, realCrypto, strict, failFast, set = [] }: RunMode,
 ): string {
+  const overrides = set.map((one) => ` --set ${quoted(one)}`).join("");
   const flags = `${bytes ? " --bytes" : ""}${realCrypto ? " --real-crypto" : ""}${strict === true ? " --strict" : ""}`;
-  return `vigosim ${on === undefined ? "run" : `real --on ${on}`} ${quoted(file)} --seed ${seed}${flags}${failFast === true ? " --fail-fast" : ""}`;
+  return `vigosim ${on === undefined ? "run" : `real --on ${on}`} ${quoted(file)}${overrides} --seed ${seed}${flags}${failFast === true ? " --fail-fast" : ""}`;
 }
 
-/** The verdict line; below it a line for each violation, refusal and warning, and the command that repeats the run. */
-export function linesOf(run: RunReport, repeat: string, showsFaults = false): string {
+/**
+ * The verdict line; below it a line for each violation, refusal and warning, and the command that repeats the run. A run that
+ * is alone in the output also tells what its faults have struck, and its figures.
+ */
+export function linesOf(run: RunReport, repeat: string, isAlone = false): string {
   const head = verdictLine(run, figuresOf(run));
   const next = run.ok ? [] : [`      again: ${repeat}`, "      --report FILE.html tells the whole story"];
   if (run.folder !== undefined) next.push(`      data and logs: ${run.folder}`);
-  const struck = showsFaults ? (run.faults ?? []).filter((fault) => fault.struck > 0) : [];
-  const notes = [...struck.map(({ text }) => text), ...warningLines(run)].map((line) => `      ${line}`);
+  const struck = isAlone ? (run.faults ?? []).filter((fault) => fault.struck > 0) : [];
+  const notes = [...struck.map(({ text }) => text), ...measuredLines(run, isAlone), ...warningLines(run)].map(
+    (line) => `      ${line}`,
+  );
   // Names come from a file that may be hostile.
   return [head, ...findingLines(run), ...notes, ...next].map((line) => sanitizeForTerminal(line)).join("\n");
+}
+
+function measuredLines(run: RunReport, isAlone: boolean): string[] {
+  if (run.comparison !== undefined) return comparisonLines(run.comparison);
+  // The verdict line has the time after a heal.
+  return isAlone && run.figures !== undefined
+    ? figureLines(run.figures, convergenceText(run) === null ? [] : ["heal"])
+    : [];
 }
 
 /** The first line of a result, not yet sanitized. */
@@ -139,36 +158,8 @@ export function convergenceText({ ok, convergence }: RunReport): string | null {
   return `converged ${delayText(afterMs)} after ${heal}${steps === 0 ? "" : `, with ${countText(steps, "step")} meanwhile`}`;
 }
 
-/** A line with the median and the worst time for each scenario of which several seeds passed with a time. */
-export function convergenceSummaries(reports: readonly RunReport[]): string[] {
-  const byScenario = new Map<string, RunReport[]>();
-  for (const report of reports) append(byScenario, `${report.file}\n${report.scenario}`, report);
-  return [...byScenario.values()].flatMap((runs) => convergenceSummary(runs) ?? []);
-}
-
-function convergenceSummary(runs: readonly RunReport[]): string | null {
-  const times = runs
-    .flatMap((run) => {
-      const ms = run.convergence?.after_ms ?? null;
-      return run.ok && ms !== null ? { run, ms } : [];
-    })
-    .sort((a, b) => a.ms - b.ms);
-  const worst = times.at(-1);
-  if (times.length < 2 || worst === undefined) return null;
-  const middle = times.slice(Math.ceil(times.length / 2) - 1, Math.floor(times.length / 2) + 1);
-  const medianMs = middle.reduce((sum, { ms }) => sum + ms, 0) / middle.length;
-  const seeds = times.length === runs.length ? `${times.length} seeds` : `${times.length} out of ${runs.length} seeds`;
-  const stepped = times.filter(({ run }) => run.convergence?.steps_meanwhile !== 0).length;
-  const parts = [
-    `${sanitizeForTerminal(worst.run.scenario)}: converged ${delayText(medianMs)} after the heal (median of ${seeds})`,
-    `at worst ${delayText(worst.ms)} (seed ${worst.run.seed})`,
-    ...(stepped === 0 ? [] : [`with steps meanwhile in ${countText(stepped, "seed")}`]),
-  ];
-  return parts.join(", ");
-}
-
 /** Bolts that restart catch up within milliseconds, which tenths of a second would show as nothing. */
-function delayText(ms: number): string {
+export function delayText(ms: number): string {
   return ms < 100 ? `${Math.ceil(ms)} ms` : spanText(ms);
 }
 

@@ -4,13 +4,15 @@
  *   always / never: at every check         within T after heal: T after the last fault, and at the end
  *   finally: at the end                    sometimes: at some check         at: at that moment
  *
- * `from` and `until` limit the checks of always, never and sometimes.
+ * `from` and `until` limit the checks of always, never and sometimes. A bound on a figure stands among them, and is
+ * judged at the end.
  */
 import { z } from "zod";
 import { parseDuration } from "../../src/adapters/yaml/units.ts";
 import type { Micros } from "../../src/core/kernel/time.ts";
 import { allMarks } from "../../src/core/protocol/status.ts";
 import { noteTexts } from "../../src/core/rooms/context.ts";
+import { boundFields, withLimit, type Bound } from "../figures/bounds.ts";
 import { copyStates } from "../invariants/copies.ts";
 import { moment, name, names } from "./fields.ts";
 import { loadStateForms } from "./load-forms.ts";
@@ -197,5 +199,6 @@ export const expectationForms = [
   z.strictObject({ within: afterHeal, expect: stateSchema, ...lasting }),
 ] as const;
 
-export const expectationSchema = z.union(expectationForms);
+export const expectationSchema = z.union([...expectationForms, z.strictObject(boundFields).transform(withLimit)]);
 export type Expectation = z.infer<typeof expectationSchema>;
+export type StateExpectation = Exclude<Expectation, Bound>;

@@ -4,14 +4,16 @@
  * `within` also warns unless its state was false after the first fault began.
  */
 import { secrecyOf } from "../../src/core/policy/secrecy.ts";
-import type { Expectation, State } from "./expectation-forms.ts";
+import { breachOf, type Bound } from "../figures/bounds.ts";
+import type { Figures } from "../figures/figures.ts";
+import type { Expectation, State, StateExpectation } from "./expectation-forms.ts";
 import type { ObservedRun } from "./observed.ts";
 import { holds } from "./state-check.ts";
 import { actualText, valueText } from "./state-text.ts";
 import { spelled } from "./spellings.ts";
 
 interface TrackedExpectation {
-  readonly expectation: Expectation;
+  readonly expectation: StateExpectation;
   readonly state: State;
   readonly text: string;
   wasFalse: boolean;
@@ -31,6 +33,7 @@ export class Expectations {
   readonly #run: ObservedRun;
   readonly #fail: (text: string) => void;
   readonly #tracked: TrackedExpectation[];
+  readonly #bounds: readonly Bound[];
 
   /**
    * With `wasFalse`, every awaited state counts as having been false once. A run on real processes passes true, because the
@@ -41,16 +44,19 @@ export class Expectations {
     this.#fail = fail;
     // An expectation may quote a secret.
     const { mask } = secrecyOf([...(run.folders?.values() ?? [])].map(({ policy }) => policy));
-    this.#tracked = all.map((expectation) => {
-      return {
-        expectation,
-        state: stateOf(expectation),
-        text: mask(textOf(expectation) + periodText(expectation)),
-        wasFalse: wasFalse && isAwaited(expectation),
-        wasTrue: false,
-        upset: "within" in expectation ? "awaited" : null,
-      };
-    });
+    this.#bounds = boundsIn(all);
+    this.#tracked = all
+      .filter((one): one is StateExpectation => !("figure" in one))
+      .map((expectation) => {
+        return {
+          expectation,
+          state: stateOf(expectation),
+          text: mask(textOf(expectation) + periodText(expectation)),
+          wasFalse: wasFalse && isAwaited(expectation),
+          wasTrue: false,
+          upset: "within" in expectation ? "awaited" : null,
+        };
+      });
   }
 
   /** Checks all expectations now. */
@@ -84,6 +90,11 @@ export class Expectations {
       if (!holds(this.#run, state)) this.#fail(`does not hold at the end: ${text}${actualText(this.#run, state)}`);
       else if (!wasFalse) this.#fail(`held from the beginning, so it proves nothing: ${text}`);
     }
+  }
+
+  /** The verdicts on the bounds. Those of a run on real processes are left to its simulation. */
+  judgeFigures(figures: Figures): void {
+    for (const breach of this.#bounds.flatMap((bound) => breachOf(bound, figures) ?? [])) this.#fail(breach);
   }
 
   /** The states that were awaited after the heal, and had nothing to recover from. */
@@ -128,7 +139,19 @@ function isSettled({ expectation, wasFalse, wasTrue }: TrackedExpectation): bool
   return "at" in expectation || (wasFalse && isAwaited(expectation));
 }
 
-export function stateOf(expectation: Expectation): State {
+export function statesIn(all: readonly Expectation[]): State[] {
+  return all.flatMap((one) => ("figure" in one ? [] : stateOf(one)));
+}
+
+export function boundsIn(all: readonly Expectation[]): Bound[] {
+  return all.filter((one) => "figure" in one);
+}
+
+/** What an expectation is about: its state, or for a bound that bound itself. */
+export function stateOf(expectation: StateExpectation): State;
+export function stateOf(expectation: Expectation): State | Bound;
+export function stateOf(expectation: Expectation): State | Bound {
+  if ("figure" in expectation) return expectation;
   if ("always" in expectation) return expectation.always;
   if ("never" in expectation) return expectation.never;
   if ("sometimes" in expectation) return expectation.sometimes;
@@ -138,7 +161,7 @@ export function stateOf(expectation: Expectation): State {
 
 /** The part of the run to which an expectation is limited, µs. Both ends belong to it. */
 export function periodOf(expectation: Expectation): { from?: number | undefined; until?: number | undefined } {
-  return "expect" in expectation || "finally" in expectation ? {} : expectation;
+  return "expect" in expectation || "finally" in expectation || "figure" in expectation ? {} : expectation;
 }
 
 function periodText(expectation: Expectation): string {

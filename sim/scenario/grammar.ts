@@ -133,7 +133,11 @@ export const scenarioSchema = z.strictObject({
   agents: agents.optional(),
   network: network.prefault({}),
   steps: z.array(eventSchema).max(10_000).describe("Steps and faults, in any order."),
-  expect: z.array(expectationSchema).max(1_000).default([]).describe("States that have to hold."),
+  expect: z
+    .array(expectationSchema)
+    .max(1_000)
+    .default([])
+    .describe("States that have to hold, and bounds on figures."),
   settle: span("0s", "30d").prefault("5m").describe("How long everything is left alone after the last step."),
   exercise: z
     .array(z.enum(exerciseSteps))

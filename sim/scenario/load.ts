@@ -177,7 +177,7 @@ function checkNames(scenario: Scenario, complain: Complain, warn: Complain): voi
   scenario.expect.forEach((expectation, at) => {
     // `when` is the key under which the expectation has its state: `always`, `finally`, `expect` and so on.
     const [when, state] = Object.entries(expectation).find(([, value]) => typeof value === "object") ?? [];
-    if (when === undefined) return;
+    if (when === undefined || "figure" in expectation) return;
     checkFields(state as object, ["expect", at, when], known, firstCheckedAt(expectation), complain);
     checkEnvoys(stateOf(expectation), ["expect", at, when], hostnames, complain);
     checkPairUse(scenario, stateOf(expectation), ["expect", at, when], complain);

@@ -39,17 +39,29 @@ export async function benchTwoWorlds(report: Report, { rounds }: { rounds: numbe
     }
   };
   await compare(splitScenario(), { notice: ({ link_down }) => link_down.slowest, heal: ({ heal }) => heal.slowest });
-  const ofKind = (kind: string): Choice => (figures) => figures.write_spread.slowest.filter(({ what }) => what.startsWith(kind));
+  const ofKind =
+    (kind: string): Choice =>
+    (figures) =>
+      figures.write_spread.slowest.filter(({ what }) => what.startsWith(kind));
   for (const percent of lossesPercent)
-    await compare(lossScenario(percent), { [`pin_${percent}`]: ofKind("pin"), [`publish_${percent}`]: ofKind("publish") });
+    await compare(lossScenario(percent), {
+      [`pin_${percent}`]: ofKind("pin"),
+      [`publish_${percent}`]: ofKind("publish"),
+    });
 }
 
 /** Two bolts are cut off and miss a write. The splits differ in length, so that they end at different points of the probes. */
 function splitScenario(): Scenario {
   const steps = repeated(splits, (at) => {
     const fromS = settledS + 25 * at;
-    const groups = [["b1", "b2", "b3"], ["b4", "b5"]];
-    return [{ at: `${fromS}s`, fault: "partition", groups, until: `${1_000 * (fromS + 18) + 170 * at}ms` }, pin(fromS + 5, at)];
+    const groups = [
+      ["b1", "b2", "b3"],
+      ["b4", "b5"],
+    ];
+    return [
+      { at: `${fromS}s`, fault: "partition", groups, until: `${1_000 * (fromS + 18) + 170 * at}ms` },
+      pin(fromS + 5, at),
+    ];
   });
   return fiveBolts("splits", steps.flat());
 }
@@ -59,7 +71,10 @@ function lossScenario(percent: number): Scenario {
     const atS = settledS + 2 + 3 * at;
     return at % 2 === 0 ? pin(atS, at) : { at: `${atS}s`, do: "publish", on: "b1", says: `version ${at}` };
   });
-  return fiveBolts(`writes at ${percent}% loss`, [{ at: `${settledS}s`, fault: "loss", share: `${percent}%` }, ...steps]);
+  return fiveBolts(`writes at ${percent}% loss`, [
+    { at: `${settledS}s`, fault: "loss", share: `${percent}%` },
+    ...steps,
+  ]);
 }
 
 function pin(atS: number, number: number): object {
@@ -76,7 +91,13 @@ function fiveBolts(name: string, steps: readonly object[]): Scenario {
 }
 
 function simulate(scenario: Scenario, seed: number): Figures {
-  return play(scenario, { seed, inBytes: false, realCrypto: false, keepRecords: 0, skipsAudit: true }).run.figures.finish();
+  return play(scenario, {
+    seed,
+    inBytes: false,
+    realCrypto: false,
+    keepRecords: 0,
+    skipsAudit: true,
+  }).run.figures.finish();
 }
 
 async function playOnServers(scenario: Scenario, seed: number): Promise<Figures> {

@@ -20,6 +20,7 @@ import { needsSmallDisk } from "./real-run.ts";
 import { rehearse } from "./rehearsal.ts";
 import { serverNames } from "./site.ts";
 import { smallDiskRefusal } from "./small-disk.ts";
+import { compareFigures } from "../../figures/comparison.ts";
 import { endOf } from "../../scenario/bounds.ts";
 
 interface PlayableFile extends ScenarioFile {
@@ -152,7 +153,14 @@ function prepare(playable: PlayableFile, options: RealOptions): Play {
       const startedMs = performance.now();
       const verdict = await playReal({ ...play, folder, signal, onProgress });
       isKept ||= !verdict.ok;
-      const report = { ...reportOf(file, verdict, performance.now() - startedMs), on, ...(isKept ? { folder } : {}) };
+      const { figures } = inSimulator.report;
+      const comparison = figures === undefined ? [] : compareFigures(figures, verdict.figures);
+      const report = {
+        ...reportOf(file, verdict, performance.now() - startedMs),
+        on,
+        comparison,
+        ...(isKept ? { folder } : {}),
+      };
       const story = { logEntries: verdict.logEntries, bolts: serverNames(scenario) };
       return { report, timeline: null, story };
     } finally {

@@ -105,7 +105,8 @@ export class Meter {
     if (this.isAwaiting() || this.#nowUs() - this.#polledUs > 1_000 * slowMs) return void this.#poll();
     // A server that has just started is asked until it answers, since its heal counts from then.
     for (const server of this.#run.servers.values())
-      if (this.#orders.has(server) || (this.#hasHadFault && this.#statusOf(server) === undefined)) void this.#ask(server);
+      if (this.#orders.has(server) || (this.#hasHadFault && this.#statusOf(server) === undefined))
+        void this.#ask(server);
   }
 
   #noteOrders(): void {
@@ -177,7 +178,8 @@ export class Meter {
     const nowUs = this.#nowUs();
     this.#sideOf = now;
     this.#spreads.onReach((holders, server) => now.get(server)?.some((one) => holders.has(one)) === true, nowUs);
-    const isApart = (watcher: RealServer, other: RealServer): boolean => now.has(watcher) && now.get(watcher) !== now.get(other);
+    const isApart = (watcher: RealServer, other: RealServer): boolean =>
+      now.has(watcher) && now.get(watcher) !== now.get(other);
     this.#silences.keep(isApart);
     let hasParted = false;
     for (const [watcher, side] of before) {
@@ -186,7 +188,9 @@ export class Meter {
       this.#silences.onSilent(watcher, silent, this.#statusOf(watcher)?.bolts ?? [], nowUs);
     }
     // A newcomer makes a side larger too, and is no heal.
-    const hasMet = sides.some((side) => new Set(side.flatMap((one) => (this.#wasMember.has(one) ? [before.get(one)] : []))).size > 1);
+    const hasMet = sides.some(
+      (side) => new Set(side.flatMap((one) => (this.#wasMember.has(one) ? [before.get(one)] : []))).size > 1,
+    );
     for (const server of now.keys()) this.#wasMember.add(server);
     if (hasMet && this.#differ()) this.#healedUs = nowUs;
     else if (hasParted && !this.#differ()) this.#healedUs = null;

@@ -13,7 +13,7 @@ import { fromHex } from "../../../src/core/kernel/hex.ts";
 import { decodePolicy } from "../../../src/core/policy/codec.ts";
 import { runPageMax } from "../../../src/core/protocol/durable.ts";
 import type { State } from "../../scenario/expectation-forms.ts";
-import { stateOf } from "../../scenario/expectations.ts";
+import { stateOf, statesIn } from "../../scenario/expectations.ts";
 import type { Scenario } from "../../scenario/grammar.ts";
 import type { MachineState } from "../../scenario/machine-state-forms.ts";
 import { lookAtMachines } from "../../play/machine-states.ts";
@@ -65,7 +65,7 @@ export class RealObserver implements ObservedRun {
   constructor(run: RealRun) {
     this.#run = run;
     this.folders = run.scenario.folders;
-    this.#states = run.scenario.expect.map(stateOf);
+    this.#states = statesIn(run.scenario.expect);
   }
 
   /** Polls all servers. A paused one cannot answer, so its last view is kept. */
@@ -152,7 +152,9 @@ export class RealObserver implements ObservedRun {
   }
 
   pending(): readonly string[] {
-    return [...this.#run.pending].filter(({ server }) => !server.isPaused).map(({ name, server }) => `${name} on ${server.name}`);
+    return [...this.#run.pending]
+      .filter(({ server }) => !server.isPaused)
+      .map(({ name, server }) => `${name} on ${server.name}`);
   }
 
   /**

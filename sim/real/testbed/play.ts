@@ -177,7 +177,12 @@ class Referee {
   }
 }
 
-function verdictOf(run: RealRun, { seed, isStrict }: RealPlay, named: (text: string) => string, figures: Figures): RealVerdict {
+function verdictOf(
+  run: RealRun,
+  { seed, isStrict }: RealPlay,
+  named: (text: string) => string,
+  figures: Figures,
+): RealVerdict {
   const { scenario, schedule } = run;
   const refusals = refusalsOf(run, schedule.nowUs);
   if (isStrict) for (const text of strictViolations(scenario, refusals)) run.fail("strict", "", text);

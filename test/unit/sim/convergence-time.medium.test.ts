@@ -2,13 +2,10 @@
 import { expect, test } from "vitest";
 import { play as playInLibrary } from "../../../sim/library/main.ts";
 import { beginPlay, play } from "../../../sim/play/play.ts";
-import {
-  convergenceSummaries,
-  convergenceText,
-  linesOf,
-  reportOf,
-  type RunReport,
-} from "../../../sim/report/verdict-text.ts";
+import { convergenceText, linesOf, reportOf, type RunReport } from "../../../sim/report/verdict-text.ts";
+import { required } from "../../../src/core/kernel/assert.ts";
+import { delaysOf } from "../../../sim/figures/figures.ts";
+import { figureSummaries } from "../../../sim/report/figure-summaries.ts";
 import { scenarioSchema, type Scenario } from "../../../sim/scenario/grammar.ts";
 
 const options = { seed: 1, inBytes: false, realCrypto: false, keepRecords: 0, skipsAudit: true };
@@ -62,8 +59,19 @@ test.each([
   [
     "a longer, harmless fault",
     [split, write, { at: "5s", fault: "delay", by: "1ms", until: "40s" }],
-    /before the heal$/u,
+    /s after the heal$/u,
   ],
+  [
+    "a loss that outlasts the split",
+    [split, write, { at: "5s", fault: "loss", share: "5%", until: "40s" }],
+    /s after the heal$/u,
+  ],
+  [
+    "a split that stays, after one that healed",
+    [split, write, { ...endlessSplit, at: "35s" }, writeAt("36s")],
+    /s after the heal$/u,
+  ],
+  ["a delay that holds a row up", [{ at: "5s", fault: "delay", by: "4s", until: "40s" }, write], /before the heal$/u],
 ])("%s is told", (_, steps, text) => {
   expect(convergenceText(reportAfter(steps))).toMatch(text);
 });
@@ -76,7 +84,6 @@ test.each([
   ],
   ["a split without a write", [split, writeAt("35s")]],
   ["a fault that holds up no row", [{ at: "5s", fault: "duplicate", share: "50%", until: "20s" }, write]],
-  ["a split that stays, after one that healed", [split, write, { ...endlessSplit, at: "35s" }, writeAt("36s")]],
   ["the death of the bolt that differed", [split, write, { ...crash, at: "15s" }, writeAt("30s")]],
 ])("%s gives no time", (_, steps) => {
   expect(reportAfter(steps)).not.toHaveProperty("convergence");
@@ -95,14 +102,18 @@ test("the library has the same time", () => {
   expect(summary).toContain("after the heal");
 });
 
-test("median and worst are those of one scenario's passes that have a time", () => {
+test("median and worst are those of one scenario's seeds that have a heal, and one that never converged is the worst", () => {
   const plain = reportAfter([]);
   const run = (seed: number, ms: number | null): RunReport => {
-    return { ...plain, seed, convergence: { healed_at_ms: 0, after_ms: ms, steps_meanwhile: 0, heals: 1 } };
+    const heal = delaysOf(ms === null ? [] : [{ what: "equal rosters", atUs: 0, afterUs: 1_000 * ms }]);
+    return { ...plain, seed, figures: { ...required(plain.figures, "no figures"), heal } };
   };
-  const others = [run(4, null), { ...run(5, 9_000), ok: false }, { ...run(1, 8_000), file: "other.yaml" }];
-  expect(convergenceSummaries([run(1, 40), run(2, 3_200), run(3, 7), ...others])).toEqual([
-    "split: converged 40 ms after the heal (median of 3 out of 5 seeds), at worst 3.2 s (seed 2)",
+  const others = [run(4, null), { ...run(1, 8_000), file: "other.yaml" }];
+  expect(figureSummaries([run(1, 40), { ...run(2, 3_200), ok: false }, run(3, 7), ...others])).toEqual([
+    "split: converged 40 ms after the heal (median of 3 out of 4 seeds), at worst 3.2 s (seed 2)",
   ]);
-  expect(convergenceSummaries([run(1, 10), run(2, 90)]).join()).toContain("converged 50 ms");
+  expect(figureSummaries([run(1, 10), run(2, 90)]).join()).toContain("converged 50 ms");
+  expect(figureSummaries([run(1, 10), run(2, Infinity), run(3, 90)])).toEqual([
+    "split: converged 90 ms after the heal (median of 3 seeds), at worst never (1 seed, such as seed 2)",
+  ]);
 });
