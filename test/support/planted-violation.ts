@@ -9,14 +9,15 @@ export function plantViolation(folder: string): void {
   plantInBuild(folder, /(waiting\d*) > rowsWaitingMax/u, "$1 >= 0");
 }
 
+/** The code is in the build twice: in the script of vigosim, and in a module of its threads. */
 export function plantInBuild(folder: string, code: RegExp, bug: string): void {
-  const shared = join(folder, ".build", "run", "shared");
-  const found = readdirSync(shared).filter((name) => {
-    if (!name.startsWith("simulator-")) return false;
-    const text = readFileSync(join(shared, name), "utf8");
+  const run = join(folder, ".build", "run");
+  const found = readdirSync(run, { recursive: true, encoding: "utf8" }).filter((name) => {
+    if (!/^(?:shared\/simulator-.*|sim\/cli\/.*\.js|sim\/program\.cjs)$/u.test(name)) return false;
+    const text = readFileSync(join(run, name), "utf8");
     const broken = text.replace(code, bug);
-    if (broken !== text) writeFileSync(join(shared, name), broken);
+    if (broken !== text) writeFileSync(join(run, name), broken);
     return broken !== text;
   });
-  expect(found).toHaveLength(1);
+  expect(found).toHaveLength(2);
 }
