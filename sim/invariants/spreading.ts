@@ -10,7 +10,7 @@ import type { SimWorld } from "../world/world.ts";
 import type { LimitationId } from "./gen/limitations.ts";
 import type { Finding } from "./roster-checks.ts";
 
-/** A pin is announced by an extra heartbeat, of which there is one a second, and is then fetched. */
+/** A row whose push is missed is announced by an extra heartbeat, of which there is one a second, and is then fetched. */
 export const spreadsWithinUs = 3_000_000;
 const roundTrips = 6;
 /** By then failed exchanges are over, and bolts know who hears their multicast. */
@@ -19,9 +19,8 @@ const calmBeforeUs = 15_000_000;
 const rowsMax = 1_000;
 /** Within so many heartbeats after its clone has stopped, the other bolts hear a bolt again. */
 const heardAgainWithin = 8;
-/** A bolt multicasts its own row so often, if that has no more bytes than this. */
+/** A bolt multicasts its own row so often, if at all. */
 const copiesMax = 3;
-const datagramRowBytes = 1_115;
 /** Of many rows at once, a bolt may drop copies, or forget that it has heard them. */
 const burstRows = 8;
 /** These rows name machines. */
@@ -155,9 +154,7 @@ export function reachesByMulticast(from: SimProcess, to: SimProcess, { multicast
   return from.config.multicast && multicast.shareSegment(from.index, to.index);
 }
 
-/** A peer that hears the author's multicast fetches pins and large rows after the extra heartbeat. */
 function lacksPush(row: SignedRow, peer: SimProcess, hearsMulticast: boolean, effects: readonly Effect[]): boolean {
-  if (hearsMulticast && (row.message.body.kind === "pin" || row.bytes.length > datagramRowBytes)) return false;
   return !effects.some((effect) => {
     if (effect.type !== "tell" && effect.type !== "multicast") return false;
     const isForPeer = effect.type === "tell" ? effect.to === peer.id : hearsMulticast;

@@ -145,11 +145,12 @@ test("GS-21 T55 a peer put back to before the leaver came is shown its admission
   expect(keepsStreams(west)).toBe(false);
 });
 
-test("GS-25 T26 a PIN never goes to the group, and everyone has it by exchange", () => {
+test("GS-25 GS-120 T26 a PIN never goes to the group, and everyone gets it at once on a stream", () => {
   const { harness, first } = settled(3);
   const pin = { type: "pin", hostname: "payroll-1.example.com", to: "b1", dryRun: false } as const;
   expect(first.execute(pin)).toMatchObject({ type: "pinned" });
   harness.run(3_000);
+  expect(first.sent.filter(({ type, to }) => type === "row" && to !== null)).toHaveLength(2);
   expect([...harness.bolts.values()].flatMap(copiesOf)).toEqual([]);
   expect(rostersOn(harness)).toBe(1);
 });
