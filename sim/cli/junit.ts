@@ -1,6 +1,7 @@
 /** Writes JUnit reports, the XML form of test results that CI systems read. */
 import { warningLines, type RunReport } from "../report/verdict-text.ts";
 import { violationText } from "../invariants/violation.ts";
+import { caveatLines, limitationText } from "../report/caveats.ts";
 
 export interface JunitFailure {
   readonly type?: string;
@@ -14,6 +15,7 @@ export interface JunitCase {
   readonly seconds?: number;
   /** A case without failures has passed. */
   readonly failures: readonly JunitFailure[];
+  readonly properties?: readonly (readonly [name: string, value: string])[];
   /** Lines that CI systems show with the case, whether it has passed or not. */
   readonly output?: readonly string[];
 }
@@ -43,8 +45,10 @@ export function junitOfRuns(runs: readonly RunReport[]): string {
     const { scenario, file, seed, on, wall_ms, violations } = run;
     const failures = violations.map((one) => ({ type: one.oracle, message: violationText(one) }));
     const name = `seed ${seed}${on === undefined ? "" : ` on ${on}`}`;
+    const properties = (run.limitations ?? []).map((one) => ["known-limitation", limitationText(one)] as const);
+    const output = [...caveatLines(run), ...warningLines(run)];
     const cases = casesByScenario.get(scenario) ?? [];
-    cases.push({ classname: file, name, seconds: wall_ms / 1_000, failures, output: warningLines(run) });
+    cases.push({ classname: file, name, seconds: wall_ms / 1_000, failures, properties, output });
     casesByScenario.set(scenario, cases);
   }
   const suites = Array.from(casesByScenario, ([name, cases]) => ({ name, seconds: secondsOf(cases), cases }));
@@ -61,8 +65,9 @@ function groupLines({ suites, ...group }: JunitSuites): string[] {
 }
 
 function suiteLines(suite: JunitSuite): string[] {
-  const cases = suite.cases.flatMap(({ classname, name, seconds, failures, output = [] }) =>
+  const cases = suite.cases.flatMap(({ classname, name, seconds, failures, properties = [], output = [] }) =>
     element("testcase", { classname, name, time: seconds?.toFixed(3) }, [
+      ...(properties.length === 0 ? [] : element("properties", {}, properties.map(propertyLine))),
       ...failures.map(failureLine),
       ...(output.length === 0 ? [] : [`<system-out>${escaped(output.join("\n"))}</system-out>`]),
     ]),
@@ -73,6 +78,10 @@ function suiteLines(suite: JunitSuite): string[] {
 function totalsOf({ name, seconds, cases }: JunitSuite): Attributes {
   const failures = cases.filter((one) => one.failures.length > 0).length;
   return { name, tests: cases.length, failures, errors: 0, time: seconds?.toFixed(3) };
+}
+
+function propertyLine([name, value]: readonly [string, string]): string {
+  return `<property${attributesText({ name, value })}/>`;
 }
 
 function failureLine({ type, message, text }: JunitFailure): string {

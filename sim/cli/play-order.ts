@@ -68,6 +68,7 @@ function played(
     inBytes: mode.bytes,
     realCrypto: mode.realCrypto,
     isStrict: mode.strict === true,
+    failsOnLimitations: mode.failOnLimitations === true,
     failsFast: mode.failFast === true,
     keepRecords: 0,
   };

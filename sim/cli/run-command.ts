@@ -18,6 +18,7 @@ interface RunOptions {
   readonly bytes: boolean;
   readonly realCrypto: boolean;
   readonly strict: boolean;
+  readonly failOnLimitations: boolean;
   readonly trace?: string;
   readonly junit?: string;
   readonly report?: string;
@@ -38,6 +39,7 @@ export function addRun(root: Command): void {
     .option("--bytes", "encode, verify and decode on every hop", false)
     .option("--real-crypto", "Ed25519 instead of stand-in signatures", false)
     .option("--strict", "fail when something is refused and no expectation asks for that", false)
+    .option("--fail-on-limitations", "fail a run that passes only by a known limitation", false)
     .option("--trace <file>", "write every event of the last run as JSON lines")
     .option("--junit <file>", "write a JUnit report")
     .option("--report <file>", "write an HTML page: verdicts, faults, messages, states of bolts, causes")

@@ -5,45 +5,57 @@
 import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 import type { Row } from "../../src/core/roster/row.ts";
 import type { SimProcess } from "../world/process.ts";
-import type { LimitationId } from "./gen/limitations.ts";
+import type { Excuse } from "./excuses.ts";
 import type { Finding } from "./roster-checks.ts";
+import type { SimWorld } from "../world/world.ts";
 
 interface Invite {
   readonly expiresMs: number;
   /** The process that minted a bearer invite, which no other process may redeem; null for a key-bound invite. */
   readonly mintedIn: string | null;
-  /** The disk on which the invite was revoked. Other servers, and that one after a restore, may not know of it. */
-  revokedOn: string | null;
+  /** The disk on which the invite was revoked. Other servers, and that one after a restore, may not know of it yet. */
+  revoked: { readonly disk: string; readonly by: SimProcess; readonly atUs: number } | null;
   /** The key that the invite is bound to, or has admitted. */
   key: BoltId | null;
 }
 
 export class Admissions {
   readonly #invites = new Map<RowId, Invite>();
-  readonly #onExcuse: ((excuse: LimitationId) => void) | undefined;
+  readonly #onExcuse: Excuse | undefined;
 
-  constructor(onExcuse?: (excuse: LimitationId) => void) {
+  constructor(onExcuse?: Excuse) {
     this.#onExcuse = onExcuse;
   }
 
   /** Checks a row that the bolt signed and stored. */
-  onWritten(process: SimProcess, { id, body, wallMs }: Row): Finding[] {
+  onWritten(process: SimProcess, { id, body, wallMs }: Row, { calm, loop }: SimWorld): Finding[] {
     // Names one process: the index of its machine, and its epoch, which changes with every restart.
     const life = `${process.index} ${process.epoch()}`;
     const disk = `${process.index} ${process.disk.restores}`;
     if (body.kind === "mint") {
       const key = body.bound?.key ?? null;
-      this.#invites.set(id, { expiresMs: body.expiresMs, mintedIn: key === null ? life : null, revokedOn: null, key });
+      this.#invites.set(id, { expiresMs: body.expiresMs, mintedIn: key === null ? life : null, revoked: null, key });
     }
     const invite = "mint" in body ? this.#invites.get(body.mint) : undefined;
     if (invite === undefined) return [];
-    if (body.kind === "revoke") invite.revokedOn = disk;
+    if (body.kind === "revoke") invite.revoked = { disk, by: process, atUs: loop.nowUs };
     if (body.kind !== "admit") return [];
     invite.key ??= body.key;
-    const why = invite.revokedOn === disk ? "it had revoked" : whyClosed(invite, body.key, life, wallMs);
-    if (why === null && invite.revokedOn !== null) this.#onExcuse?.("invite-revocation-unheard");
-    return why === null ? [] : [["I3", `admitted ${body.name} by an invite that ${why}`]];
+    const { revoked } = invite;
+    const wrong = (why: string): Finding[] => [["I3", `admitted ${body.name} by an invite that ${why}`]];
+    const why = revoked?.disk === disk ? "it had revoked" : whyClosed(invite, body.key, life, wallMs);
+    if (why !== null) return wrong(why);
+    if (revoked === null) return [];
+    const areFellows = process.disk.restores === 0 && revoked.by.isServing() && lists(revoked.by, process);
+    if (areFellows && calm.hadTimeToSpread(revoked.atUs))
+      return wrong(`${revoked.by.name} had revoked long before, with no fault between them`);
+    this.#onExcuse?.("invite-revocation-unheard", [process]);
+    return [];
   }
+}
+
+function lists(server: SimProcess, other: SimProcess): boolean {
+  return server.bolt()?.roster.view().byId.get(other.id)?.standing.status === "member";
 }
 
 function whyClosed(invite: Invite, key: BoltId, life: string, wallMs: number): string | null {

@@ -9,7 +9,7 @@ import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { Beacon, SignedBeacon } from "../../src/core/protocol/fleet.ts";
 import type { SimProcess } from "../world/process.ts";
-import type { LimitationId } from "./gen/limitations.ts";
+import type { Excuse } from "./excuses.ts";
 import type { Finding } from "./roster-checks.ts";
 
 /** The number of beacons of each author whose signing times are kept. */
@@ -52,9 +52,9 @@ export class Ages {
   readonly #held: { readonly epoch: number; readonly byAuthor: Map<BoltId, Held> }[] = [];
   /** Tolerance for the slowest clock so far, as a share of the age. Any bolt may have relayed a beacon. */
   #slowness = 0;
-  readonly #onExcuse: ((excuse: LimitationId) => void) | undefined;
+  readonly #onExcuse: Excuse | undefined;
 
-  constructor(onExcuse?: (excuse: LimitationId) => void) {
+  constructor(onExcuse?: Excuse) {
     this.#onExcuse = onExcuse;
   }
 
@@ -96,10 +96,10 @@ export class Ages {
       if (held === undefined || !isSame(process.keyring()?.authors.get(id), held.signed)) return [];
       // A bolt drops the beacon of a removed peer. If that removal is undone, it shows the age of its copy of the fleet.
       if (process.beaconAgeMs(id) === null) return [];
-      if (held.transitUs > longTransitUs) this.#onExcuse?.("heartbeat-delayed");
+      if (held.transitUs > longTransitUs) this.#onExcuse?.("heartbeat-delayed", [process]);
       const isUnderstated = ageMs !== null && ageMs + roundingMs < trueAgeMs(held, nowUs);
       if (!isTooYoung(ageMs, held, nowUs, this.#slownessAt(process))) {
-        if (isUnderstated) this.#onExcuse?.("slow-clock");
+        if (isUnderstated) this.#onExcuse?.("slow-clock", [process]);
         return [];
       }
       return [["I11", `shows ${name} ${ageMs.toFixed(0)} ms old, but it is ${trueAgeMs(held, nowUs).toFixed(0)} ms`]];

@@ -15,25 +15,17 @@ import { fullLine } from "../world/calm.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { Watch } from "../world/context.ts";
 import type { SimWorld } from "../world/world.ts";
+import { Addresses } from "./addresses.ts";
 import { Ages } from "./ages.ts";
 import { Inquiries } from "./inquiries.ts";
 import { leaverFindings } from "./leavers.ts";
 import { Counts } from "./counts.ts";
-import type { LimitationId } from "./gen/limitations.ts";
+import { Excuses, type Excuse } from "./excuses.ts";
 import { Fleets } from "./fleets.ts";
 import { loadFindings, repeatFindings, stateFindings } from "./bounds.ts";
 import { leaversOn, Logs } from "./logs.ts";
 import { ownersOf, probesOf, scanFindings } from "./owners.ts";
-import {
-  hasLostItsName,
-  isStranded,
-  knowsOnlyClones,
-  knowsOnlyOldAddresses,
-  machinesApart,
-  Placements,
-  waitsByRule,
-  type HandOver,
-} from "./placements.ts";
+import { hasLostItsName, isStranded, knowsOnlyClones, Placements, waitsByRule, type HandOver } from "./placements.ts";
 import { policyFindings } from "./policies.ts";
 import { Recoveries } from "./recoveries.ts";
 import { replayFindings } from "./replays.ts";
@@ -44,9 +36,10 @@ import { RollbackPushes } from "./rollback-pushes.ts";
 import { memberFindings, setName, tokenFindings, type Finding } from "./roster-checks.ts";
 import { Spreading } from "./spreading.ts";
 import { Violations, type Concern, type Violation } from "./violation.ts";
-import { hasDeparted } from "../../src/core/roster/view.ts";
+import { hasDeparted, type PublishedPolicy } from "../../src/core/roster/view.ts";
 import { divergenceFindings } from "./agreement.ts";
 import { fewOf, namerOf } from "../world/names.ts";
+import type { Side } from "../world/sides.ts";
 
 /** A row that a bolt acknowledged to its operator. */
 export interface Acknowledged {
@@ -56,6 +49,12 @@ export interface Acknowledged {
   readonly row: RowId;
   /** The key that the row admits; null for other rows. */
   readonly admits: BoltId | null;
+}
+
+interface Confirmed extends Acknowledged {
+  readonly atUs: number;
+  /** The other members at that time. */
+  readonly peers: readonly BoltId[];
 }
 
 /** The number of rows above which sets are compared at periodic checks only, not after every step. */
@@ -70,29 +69,28 @@ const smallWorld = 24;
 
 export class Checker {
   /** The known limitations that this run has met. */
-  readonly excused = new Set<LimitationId>();
+  readonly excused = new Excuses();
+  readonly excuse: Excuse = this.excused.add;
   /** For each assertion that holds only under a condition, how often it was judged and skipped. */
   readonly assertions = new Map<string, { judged: number; skipped: number }>();
   /** Sees every violation, also those that the list does not keep. */
   onViolation: ((violation: Violation) => void) | null = null;
   /** Where releases are mixed or disasters pile up, tells whether a finding is no violation there. */
-  waives: ((oracle: string, concern: Concern | undefined) => boolean) | null = null;
+  waives: ((oracle: string, concern: Concern | undefined, bolt: string) => boolean) | null = null;
   readonly #violations = new Violations();
-  readonly #ages = new Ages((excuse) => this.excuse(excuse));
-  readonly #spreading = new Spreading(
-    (excuse) => this.excuse(excuse),
-    (name, isDue) => this.judges(name, isDue),
-  );
+  readonly #ages = new Ages(this.excuse);
+  readonly #spreading = new Spreading(this.excuse, (name, isDue) => this.judges(name, isDue));
+  readonly #addresses = new Addresses();
   readonly #resting = new Resting();
   readonly #inquiries = new Inquiries();
-  readonly #logs = new Logs((excuse) => this.excuse(excuse));
+  readonly #logs = new Logs(this.excuse);
   readonly idle = new IdleBolts();
   readonly #restarts = new Restarts();
   readonly #recoveries = new Recoveries();
   readonly #rollbackPushes = new RollbackPushes();
   readonly #placements = new Placements();
   readonly #fleets = new Fleets();
-  readonly #acknowledged: (Acknowledged & { readonly atUs: number })[] = [];
+  readonly #acknowledged: Confirmed[] = [];
   readonly #secrets: { readonly label: string; readonly forms: readonly string[] }[] = [];
   /** The digest of each set of rows that a roster has held, by `setName`, and the bolt that held it first. */
   readonly #digests = new Map<string, { readonly digest: string; readonly bolt: string }>();
@@ -120,7 +118,7 @@ export class Checker {
   /** Shows each input of a bolt, and its effects, to the oracles. The world gets this as its `watch` option. */
   readonly watch: Watch<SimProcess> = (process, input, now, effects) => {
     const world = required(this.#world, "the checker is not attached to a world");
-    this.#report(process, this.#logs.watch(process, input));
+    this.#report(process, this.#logs.watch(process, input, world));
     if (input.type === "start") {
       this.#report(process, this.#restarts.onStart(process, world));
       this.#recoveries.onStart(process, world);
@@ -153,12 +151,14 @@ export class Checker {
   }
 
   acknowledge(acknowledged: Acknowledged): void {
-    this.#acknowledged.push({ ...acknowledged, atUs: this.#world?.loop.nowUs ?? 0 });
+    const { by } = acknowledged;
+    const peers = (by.bolt()?.roster.view().members ?? []).flatMap(({ id }) => (id === by.id ? [] : id));
+    this.#acknowledged.push({ ...acknowledged, atUs: this.#world?.loop.nowUs ?? 0, peers });
   }
 
   /** Registers an acknowledged hand-over. The agent has to reach that placement, or a later one. */
   acknowledgeMove(by: SimProcess, move: HandOver): void {
-    this.#placements.acknowledge(by, move);
+    this.#placements.acknowledge(by, move, this.#world?.loop.nowUs ?? 0);
   }
 
   /** Registers the restore of an agent's disk. */
@@ -194,6 +194,7 @@ export class Checker {
     const world = required(this.#world, "the checker is not attached to a world");
     const { nowUs } = world.loop;
     world.calm.look();
+    this.#addresses.look(world);
     if (world.lines.isFull()) world.calm.disturb(fullLine);
     const late = world.processes.length > smallWorld ? [] : this.#checkGossip(world);
     for (const [process, finding] of [...late, ...this.#recoveries.check(world)]) this.#report(process, [finding]);
@@ -225,29 +226,23 @@ export class Checker {
     this.#routings = routings;
   }
 
-  /**
-   * The last check, after `quietUs` without scenario steps. `healthy` are the bolts without remaining faults, and
-   * `pending` names the operator's requests that never got an answer. The servers `apart` run, but a limit keeps them
-   * from the others: their rows and machines are not expected anywhere.
-   */
-  finish(
-    healthy: readonly SimProcess[],
-    pending: readonly string[],
-    quietUs = 0,
-    apart: readonly SimProcess[] = [],
-  ): readonly Violation[] {
+  /** The last check, after `quietUs` without scenario steps. `pending` names the requests that never got an answer. */
+  finish(sides: readonly Side[], pending: readonly string[], quietUs = 0): readonly Violation[] {
     const world = required(this.#world, "the checker is not attached to a world");
     this.check();
-    for (const process of healthy) this.#checkAcknowledged(process, apart);
-    this.#checkSettled(healthy, pending);
-    this.#compareOwners(healthy, probes);
+    for (const side of sides) for (const process of side.servers) this.#checkAcknowledged(process, side);
+    for (const what of pending) this.fail("I12", "", `${what} never ended`);
     const mayLack = (holder: SimProcess, author: SimProcess): boolean => {
       const isSevered = areSevered(holder, author);
-      if (isSevered) this.excuse("sides-removed-each-other");
+      if (isSevered) this.excuse("sides-removed-each-other", [holder, author]);
       return isSevered;
     };
-    for (const [process, finding] of this.#fleets.atEnd(healthy, world.loop.nowUs, mayLack))
-      this.#report(process, [finding]);
+    for (const { servers } of sides) {
+      this.#checkSettled(servers);
+      this.#compareOwners(servers, probes);
+      for (const [process, finding] of this.#fleets.atEnd(servers, world.loop.nowUs, mayLack))
+        this.#report(process, [finding]);
+    }
     for (const process of world.processes) {
       const bolt = process.bolt();
       if (bolt === null) continue;
@@ -258,7 +253,7 @@ export class Checker {
       this.#compareSet(process, bolt.roster);
       this.#checkView(process, bolt.roster);
     }
-    if (healthy.length > 0) this.#checkAgents(world, healthy, quietUs, apart);
+    for (const side of sides) this.#checkAgents(world, side, quietUs);
     for (const process of world.processes) {
       this.checkText(process, JSON.stringify(process.status()));
       const recording = world.recordings.of(process.name);
@@ -292,17 +287,12 @@ export class Checker {
     return isDue;
   }
 
-  /** Notes that a promise was not kept because of a known limitation. */
-  excuse(limitation: LimitationId): void {
-    this.excused.add(limitation);
-  }
-
   violations(): readonly Violation[] {
     return this.#violations.list();
   }
 
   fail(oracle: string, bolt: string, text: string, concern?: Concern): void {
-    if (this.waives?.(oracle, concern) === true) return;
+    if (this.waives?.(oracle, concern, bolt) === true) return;
     const loop = this.#world?.loop;
     this.#add({ oracle, atUs: loop?.nowUs ?? 0, event: loop?.event() ?? 0, bolt, text });
   }
@@ -321,42 +311,59 @@ export class Checker {
     return [...late, ...this.#inquiries.check(world), ...(atRest ?? [])];
   }
 
-  /** I1, I2, I8 and I17 for the agents, at the end. */
-  #checkAgents(world: SimWorld, healthy: readonly SimProcess[], quietUs: number, apart: readonly SimProcess[]): void {
+  /** I1 at the end: each machine is served, unless the premise of a known limitation holds for it. */
+  #checkServed(world: SimWorld, { servers, machines }: Side, quietUs: number): ReadonlySet<SimEnvoy> {
     const { envoys, loop, processes } = world;
-    const away = machinesApart(envoys, healthy, apart);
-    const near = envoys.filter((envoy) => !away.has(envoy));
-    for (const envoy of envoys) {
-      if (waitsByRule(envoy, envoys, healthy)) this.excuse("machine-unconfirmed");
-      if (hasLostItsName(envoy, healthy)) this.excuse("hostname-taken");
-    }
     const wereOut = new Set([...this.#everFenced, ...Array.from(this.#removed, ({ id }) => id)]);
-    const stranded = new Set(near.filter((envoy) => isStranded(envoy, healthy, wereOut)));
-    const unserved = (some: readonly SimEnvoy[]): Finding[] =>
-      Placements.atEnd(some, healthy, loop.nowUs, quietUs, processes);
-    if (unserved([...stranded]).length > 0) this.excuse("agent-knows-no-member");
-    const due = near.filter((envoy) => !stranded.has(envoy));
-    const lost = new Set(due.filter((envoy) => knowsOnlyClones(envoy, processes)));
-    if (unserved([...lost]).length > 0) this.excuse("agent-at-clone");
-    const others = due.filter((envoy) => !lost.has(envoy));
-    const behind = new Set(others.filter((envoy) => knowsOnlyOldAddresses(envoy, healthy)));
-    if (unserved([...behind]).length > 0) this.excuse("all-addresses-changed");
-    for (const [oracle, text] of unserved(others.filter((envoy) => !behind.has(envoy)))) this.fail(oracle, "", text);
-    const unapplied = policyFindings(world, healthy, quietUs, (excuse) => this.excuse(excuse));
-    for (const [process, finding] of unapplied) this.#report(process, [finding]);
-    const counting = healthy.filter((process) => !isGone(process) && !isShutOut(process, healthy));
-    const departed = healthy.filter((process) => !counting.includes(process));
-    if (departed.length > 0 && Counts.atEnd(envoys, departed).length > 0) this.excuse("counted-twice");
-    const miscounts = Counts.atEnd(
-      envoys,
-      counting,
-      (excuse) => this.excuse(excuse),
-      new Set([...lost, ...stranded, ...away]),
-    );
-    for (const [process, finding] of miscounts) this.#report(process, [finding]);
-    for (const [process, finding] of this.#placements.lostHandOvers(near, healthy, processes)) {
-      if (this.#exempt.has(process)) this.excuse("order-not-passed-on");
-      else this.#report(process, [finding]);
+    const unreachable = new Set<SimEnvoy>();
+    const others: SimEnvoy[] = [];
+    for (const envoy of machines) {
+      if (waitsByRule(envoy, envoys, servers)) this.excuse("machine-unconfirmed", [envoy]);
+      if (hasLostItsName(envoy, servers)) this.excuse("hostname-taken", [envoy]);
+      const limitation = isStranded(envoy, servers, wereOut)
+        ? "agent-knows-no-member"
+        : knowsOnlyClones(envoy, processes)
+          ? "agent-at-clone"
+          : this.#addresses.haveAllChanged(envoy, servers, world) && "all-addresses-changed";
+      if (limitation === false) others.push(envoy);
+      else if (Placements.atEnd([envoy], servers, loop.nowUs, quietUs, processes).length > 0)
+        this.excuse(limitation, [envoy]);
+      if (limitation !== false && limitation !== "all-addresses-changed") unreachable.add(envoy);
+    }
+    for (const [oracle, text] of Placements.atEnd(others, servers, loop.nowUs, quietUs, processes))
+      this.fail(oracle, "", text);
+    return unreachable;
+  }
+
+  /** I1, I2, I8 and I17 for the agents, at the end. */
+  #checkAgents(world: SimWorld, side: Side, quietUs: number): void {
+    const { envoys, processes } = world;
+    const { servers, machines } = side;
+    const unreachable = this.#checkServed(world, side, quietUs);
+    const mayBeOutOfReach = ({ author, row }: PublishedPolicy): boolean => {
+      const by = world.byId(author);
+      const confirmed = this.#acknowledged.find((one) => one.row === row);
+      return by === undefined || this.#mayHaveKeptToItself(by, confirmed?.atUs, side);
+    };
+    for (const [process, finding] of policyFindings(world, side, quietUs, this.excuse, mayBeOutOfReach))
+      this.#report(process, [finding]);
+    const counting = servers.filter((process) => !isGone(process) && !isShutOut(process, servers));
+    const departed = servers.filter((process) => !counting.includes(process));
+    const miscounting = departed.length === 0 ? [] : Counts.atEnd(envoys, departed).map(([process]) => process);
+    if (miscounting.length > 0) this.excuse("counted-twice", miscounting);
+    const judged = new Set(machines);
+    const lost = new Set(envoys.filter((envoy) => unreachable.has(envoy) || !judged.has(envoy)));
+    const hasOldDisk = processes.some((one) => one.disk.restores > 0 || this.#exempt.has(one));
+    const premises = {
+      mayHaveLostOrders: hasOldDisk || processes.some((one) => one.epoch() > 0 && !counting.includes(one)),
+      mayHaveOldRecords:
+        hasOldDisk || this.#placements.hasRestoredAny() || this.#removed.size > 0 || world.calm.had(/clone/u),
+    };
+    for (const [process, finding] of Counts.atEnd(envoys, counting, this.excuse, lost, premises))
+      this.#report(process, [finding]);
+    for (const { envoy, source, atUs } of this.#placements.lostHandOvers(machines, servers, processes)) {
+      if (this.#mayHaveForgotten(source, atUs)) this.excuse("order-not-passed-on", [source, envoy]);
+      else this.fail("I2", source.name, `handed ${envoy.hostname} over, and its agent never heard of it`);
     }
   }
 
@@ -379,7 +386,7 @@ export class Checker {
     const isFenced = (id: BoltId): boolean => view?.fenced.has(id) === true || (isAdopted && this.#everFenced.has(id));
     const mayLag = (other: SimProcess): boolean => {
       const isBehind = this.#exempt.has(other) || this.#removed.has(other) || isFenced(other.id) || isOut(other.id);
-      if (hadTwoOwners || isBehind) this.excuse("counted-twice");
+      if (hadTwoOwners || isBehind) this.excuse("counted-twice", [other, envoy]);
       return hadTwoOwners || isBehind;
     };
     for (const [other, finding] of Counts.served(envoy, by, processes, mayLag)) this.#report(other, [finding]);
@@ -438,23 +445,27 @@ export class Checker {
   }
 
   /** I2: acknowledged rows are held and count, or are listed as undone. */
-  #checkAcknowledged(process: SimProcess, apart: readonly SimProcess[]): void {
+  #checkAcknowledged(process: SimProcess, side: Side): void {
     const bolt = process.bolt();
     if (bolt === null || process.status()?.phase !== "member") return;
     const { roster } = bolt;
     const view = roster.view();
     const undone = new Set(view.undone.map(({ row }) => row));
-    for (const { what, by, genesis, row, admits, atUs } of this.#acknowledged) {
+    for (const confirmed of this.#acknowledged) {
+      const { what, by, genesis, row, admits } = confirmed;
       if (genesis !== view.genesis) continue;
       const held = roster.get(row);
       const isListed = undone.has(row) || (admits !== null && view.orphans.has(admits));
       if (held === undefined) {
-        const holders = this.#holdersOf(row).filter((one) => !apart.includes(one));
-        if (holders.length === 0 && apart.includes(by)) continue;
-        if ([by, ...holders].some((one) => isUndoneBy(roster, one, row))) this.excuse("undone-order-not-listed");
-        else if (holders.length === 0 && this.#mayBeUnheard(by, row, atUs, roster)) this.excuse("order-not-passed-on");
+        const all = this.#holdersOf(row);
+        const holders = all.filter((one) => !side.apart.includes(one));
+        if (holders.length === 0 && (all.length > 0 || side.apart.includes(by))) continue;
+        if ([by, ...holders].some((one) => isUndoneBy(roster, one, row)))
+          this.excuse("undone-order-not-listed", [process]);
+        else if (holders.length === 0 && this.#mayBeUnheard(confirmed, roster, side))
+          this.excuse("order-not-passed-on", [by]);
         else if (holders.length > 0 && holders.every((one) => areSevered(one, process)))
-          this.excuse("sides-removed-each-other");
+          this.excuse("sides-removed-each-other", [process, ...holders]);
         else this.#report(process, [["I2", `lacks ${what} (${row.slice(0, 12)})`]]);
       } else if (!view.counts(row) && !isListed) {
         this.#report(
@@ -473,19 +484,38 @@ export class Checker {
   }
 
   /** Whether the writer of a row was restored since, has a clone, has departed, or is off with the row on its disk. */
-  #mayBeUnheard(by: SimProcess, row: RowId, acknowledgedUs: number, roster: Roster): boolean {
-    return (
-      (this.#exempt.get(by) ?? -1) >= acknowledgedUs ||
-      this.#isClone(by, required(this.#world, "the checker is not attached to a world")) ||
-      isGone(by) ||
-      roster.view().byId.get(by.id)?.standing.status === "removed" ||
-      (!by.isUp() && by.disk.saved().rows.some(({ message }) => message.id === row))
-    );
+  #mayBeUnheard({ by, row, atUs }: Confirmed, roster: Roster, side: Side): boolean {
+    const isOff = !by.isUp() && by.disk.saved().rows.some(({ message }) => message.id === row);
+    if (isGone(by) || roster.view().byId.get(by.id)?.standing.status === "removed") return true;
+    return (isOff || this.#mayHaveForgotten(by, atUs)) && this.#mayHaveKeptToItself(by, atUs, side);
   }
 
-  /** I12: all members have equal rosters, none sees another as stale, and no request is unanswered. */
-  #checkSettled(healthy: readonly SimProcess[], pending: readonly string[]): void {
-    for (const what of pending) this.fail("I12", "", `${what} never ended`);
+  #mayHaveForgotten(server: SimProcess, sinceUs: number): boolean {
+    const world = required(this.#world, "the checker is not attached to a world");
+    return (this.#exempt.get(server) ?? -1) >= sinceUs || this.#isClone(server, world);
+  }
+
+  /**
+   * Whether faults explain that no member of this side has what a server had: that server is lost to them, and either it
+   * had no calm moment to pass it on, or so are all that it has passed it on to.
+   */
+  #mayHaveKeptToItself(by: SimProcess, atUs: number | undefined, { servers }: Side): boolean {
+    const { processes, calm } = required(this.#world, "the checker is not attached to a world");
+    const views = servers.flatMap((one) => one.bolt()?.roster.view() ?? []);
+    const isLost = (one: SimProcess): boolean =>
+      !servers.includes(one) ||
+      isGone(one) ||
+      one.disk.restores > 0 ||
+      this.#exempt.has(one) ||
+      views.some((view) => hasDeparted(view, one.id));
+    if (!isLost(by)) return false;
+    if (atUs === undefined || !calm.hadTimeToSpread(atUs)) return true;
+    const peers = this.#acknowledged.find((one) => one.by === by && one.atUs === atUs)?.peers ?? [];
+    return processes.every((one) => !peers.includes(one.id) || isLost(one) || one.config.policyAccept !== null);
+  }
+
+  /** I12: all members have equal rosters, and none sees another as stale. */
+  #checkSettled(healthy: readonly SimProcess[]): void {
     const members = healthy.filter((process) => process.status()?.phase === "member");
     for (const process of healthy) this.#checkPhase(process, members);
     for (const process of healthy) this.#report(process, leaverFindings(process, members));
@@ -498,7 +528,7 @@ export class Checker {
       const first = others.find((other) => !areSevered(other, process));
       if (first === undefined) firsts.push(process);
       else this.#report(process, divergenceFindings(process, first));
-      if (first === undefined && others.length > 0) this.excuse("sides-removed-each-other");
+      if (first === undefined && others.length > 0) this.excuse("sides-removed-each-other", [process, ...others]);
       this.#checkFreshness(process, members);
     }
   }
@@ -516,7 +546,7 @@ export class Checker {
     });
     if (phase === "member" || others.length === 0 || !isListedByAll) return;
     const isForgotten = this.#forgottenLeavers.has(process.id) && !others.flatMap(leaversOn).includes(process.id);
-    if (phase === "left" && isForgotten) this.excuse("leave-forgotten");
+    if (phase === "left" && isForgotten) this.excuse("leave-forgotten", [process]);
     else this.#report(process, [["I12", `is ${phase}, and all others have it as a member`]]);
   }
 
@@ -554,7 +584,11 @@ export class Checker {
           if (owners[at] === before.owners[at]) return false;
           const isRest =
             ignoresRest(process, owners[at], before.process) || ignoresRest(before.process, before.owners[at], process);
-          if (isRest) this.excuse("old-bolt-ignores-rest");
+          if (isRest)
+            this.excuse(
+              "old-bolt-ignores-rest",
+              [process, before.process].filter((one) => one.isBefore050()),
+            );
           return !isRest;
         });
         if (differing.length === 0) continue;

@@ -94,7 +94,7 @@ export class CopiedRecords {
     if (state.type !== "granted" || state.how !== "adopted" || state.base?.owner !== this.#primary.id) return null;
     if (comparePlacements(state.base, copied.last) > 0) return null;
     if (!view.fenced.has(this.#standby.id)) return text;
-    this.#checker.excuse("pair-dead");
+    this.#checker.excuse("pair-dead", [by, hostname]);
     return null;
   }
 

@@ -161,7 +161,7 @@ export class PairCheck {
     if (this.#copy !== null) this.#compare(this.#copy, standby);
     if (quietUs < catchUpUs || !healthy.includes(primary) || !healthy.includes(standby)) return;
     const isRemoved = standby.bolt()?.roster.view().byId.get(primary.id)?.standing.status === "removed";
-    if (primary.bolt() === null && isRemoved) return this.#checker.excuse("removed-primary-waits");
+    if (primary.bolt() === null && isRemoved) return this.#checker.excuse("removed-primary-waits", [primary]);
     if (primary.bolt() === null) return this.#checker.fail("I12", primary.name, "still waits for its standby");
     const isAgreed = [primary, standby].every((one) => {
       return one.status()?.phase === "member" && one.bolt()?.roster.view().standbys.get(primary.id) === standby.id;
@@ -259,7 +259,7 @@ export class PairCheck {
     this.#promised = null;
     if (!this.#isSynchronous()) return;
     if (includes(this.#copy?.at ?? null, commit)) this.#promised = commit;
-    else if (this.#lost.some((at) => includes(at, commit))) this.#checker.excuse("copy-put-back");
+    else if (this.#lost.some((at) => includes(at, commit))) this.#checker.excuse("copy-put-back", [this.standby]);
     else this.#checker.fail("I15", this.primary.name, `${did} a write that the copy on ${this.standby.name} lacks`);
   }
 

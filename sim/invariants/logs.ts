@@ -8,24 +8,25 @@ import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 import type { Row } from "../../src/core/roster/row.ts";
 import type { SimProcess } from "../world/process.ts";
 import { Admissions } from "./admissions.ts";
-import type { LimitationId } from "./gen/limitations.ts";
+import type { Excuse } from "./excuses.ts";
 import type { Finding } from "./roster-checks.ts";
+import type { SimWorld } from "../world/world.ts";
 
 export class Logs {
   readonly #admissions: Admissions;
   readonly #written = new Map<string, RowId>();
   readonly #last = new Map<SimProcess, { readonly epoch: number; readonly genesis: RowId; readonly seq: number }>();
 
-  constructor(onExcuse?: (excuse: LimitationId) => void) {
+  constructor(onExcuse?: Excuse) {
     this.#admissions = new Admissions(onExcuse);
   }
 
   /** Checks the rows that the bolt signed and stored. */
-  watch(process: SimProcess, input: Input): Finding[] {
+  watch(process: SimProcess, input: Input, world: SimWorld): Finding[] {
     if (input.type !== "stored" || input.signed.length === 0) return [];
     return input.signed.flatMap((item): Finding[] => {
       if (item.type !== "row" || item.row.message.origin !== process.id) return [];
-      return [...this.#row(process, item.row.message), ...this.#admissions.onWritten(process, item.row.message)];
+      return [...this.#row(process, item.row.message), ...this.#admissions.onWritten(process, item.row.message, world)];
     });
   }
 

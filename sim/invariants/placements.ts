@@ -29,6 +29,13 @@ export interface HandOver {
   readonly from?: string | null;
 }
 
+/** An acknowledged hand-over that did not take effect, and the bolt that should have kept it. */
+interface LostHandOver {
+  readonly envoy: SimEnvoy;
+  readonly source: SimProcess;
+  readonly atUs: number;
+}
+
 /** The number of check-in intervals within which a healthy agent is served again. */
 const servedWithin = 3;
 /** The time for which a running server that is no member has an agent wait. */
@@ -39,7 +46,7 @@ const jitter = 1.1;
 export class Placements {
   readonly #highest = new Map<SimEnvoy, Placement>();
   /** The last acknowledged hand-over of each envoy, with the bolt that acknowledged it. */
-  readonly #handOvers = new Map<EnvoyId, HandOver & { readonly by: SimProcess }>();
+  readonly #handOvers = new Map<EnvoyId, HandOver & { readonly by: SimProcess; readonly atUs: number }>();
 
   /** The owners of each envoy at the times its disk was restored. */
   readonly #earlierOwners = new Map<SimEnvoy, Set<BoltId>>();
@@ -83,6 +90,10 @@ export class Placements {
       this.#earlierOwners.set(envoy, new Set([...(this.#earlierOwners.get(envoy) ?? []), owner]));
   }
 
+  hasRestoredAny(): boolean {
+    return this.#earlierOwners.size > 0;
+  }
+
   /**
    * Whether two bolts had the envoy when it was served last. That is allowed after a restore of the agent's disk: the
    * disk predates the bolt with the higher placement, and another bolt adopted the agent. The agent may return to the
@@ -103,8 +114,8 @@ export class Placements {
   }
 
   /** Registers an acknowledged hand-over. */
-  acknowledge(by: SimProcess, handOver: HandOver): void {
-    this.#handOvers.set(handOver.envoy, { ...handOver, by });
+  acknowledge(by: SimProcess, handOver: HandOver, atUs: number): void {
+    this.#handOvers.set(handOver.envoy, { ...handOver, by, atUs });
   }
 
   /** I2 for hand-overs, at the end: a running agent has followed the last one, or a later one. */
@@ -112,7 +123,7 @@ export class Placements {
     envoys: readonly SimEnvoy[],
     healthy: readonly SimProcess[],
     all: readonly SimProcess[] = healthy,
-  ): (readonly [SimProcess, Finding])[] {
+  ): LostHandOver[] {
     return envoys.flatMap((envoy) => {
       const handOver = this.#handOvers.get(envoy.id);
       const held = envoy.placement();
@@ -122,7 +133,7 @@ export class Placements {
       if (order > 0 || (order === 0 && held.owner !== handOver.from)) return [];
       // The finding blames the agent's current owner, which has forgotten the acknowledged hand-over.
       const source = healthy.find(({ id }) => id === held.owner) ?? handOver.by;
-      return [[source, ["I2", `handed ${envoy.hostname} over, and its agent never heard of it`]] as const];
+      return { envoy, source, atUs: handOver.atUs };
     });
   }
 
@@ -210,18 +221,6 @@ export function machinesApart(
   });
   const names = new Set<string>(touched.flatMap(({ id, hostname }) => [id, hostname]));
   return new Set(envoys.filter(({ id, hostname }) => names.has(id) || names.has(hostname)));
-}
-
-/** Whether the agent's fallback list names every running member, and each of them has got another address since. */
-export function knowsOnlyOldAddresses({ saved }: SimEnvoy, healthy: readonly SimProcess[]): boolean {
-  if (saved === null || saved.fallback === null) return false;
-  const { endpoints } = saved.fallback.message;
-  const known = [saved.assignment.message, ...endpoints].flatMap(({ addresses }) => addresses);
-  const isMember = (process: SimProcess): boolean => ["member", "standalone"].includes(process.status()?.phase ?? "");
-  const hasMoved = ({ id, config }: SimProcess): boolean =>
-    endpoints.some(({ bolt, addresses }) => bolt === id && addresses.length > 0) &&
-    !config.addresses.grpc.some((at) => known.includes(at));
-  return healthy.every((one) => hasMoved(one) || !isMember(one)) && healthy.some(isMember);
 }
 
 /** Whether the agent was told the address of a clone, and has the right address and pin of no running member. */

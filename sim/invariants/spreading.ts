@@ -7,7 +7,7 @@ import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
-import type { LimitationId } from "./gen/limitations.ts";
+import type { Excuse } from "./excuses.ts";
 import type { Finding } from "./roster-checks.ts";
 
 /** A row whose push is missed is announced by an extra heartbeat, of which there is one a second, and is then fetched. */
@@ -44,10 +44,10 @@ export class Spreading {
   #written: Written[] = [];
   /** Until when a replay may make a bolt believe that it hears the multicast of another segment. */
   #misledUntilUs = 0;
-  readonly #onExcuse: (limitation: LimitationId) => void;
+  readonly #onExcuse: Excuse;
   readonly #judges: (assertion: string, isDue: boolean) => boolean;
 
-  constructor(onExcuse: (limitation: LimitationId) => void, judges: (assertion: string, isDue: boolean) => boolean) {
+  constructor(onExcuse: Excuse, judges: (assertion: string, isDue: boolean) => boolean) {
     this.#onExcuse = onExcuse;
     this.#judges = judges;
   }
@@ -139,7 +139,7 @@ export class Spreading {
         const hasRow = peer.bolt()?.roster.get(message.id) !== undefined;
         if (!isNear || (hasRow && !unpushed.includes(peer)) || !isAtWork(peer)) return [];
         if (mayBeDrownedOut([by, peer], processes, calmUs - (nowUs - atUs))) {
-          this.#onExcuse("key-used-twice");
+          this.#onExcuse("key-used-twice", [by, peer]);
           return [];
         }
         if (hasRow) return [[by, ["I19", `does not push ${what} to ${peer.name}, which has to fetch it`]] as const];

@@ -1,6 +1,6 @@
 /** A violated oracle or expectation. */
 export interface Violation {
-  /** `I1` to `I24`, `P1` to `P11`, `R1` to `R6`, `O1` to `O10`, `bug`, `expect`, `strict` or `differs`. */
+  /** `I1` to `I24`, `P1` to `P11`, `R1` to `R6`, `O1` to `O10`, `bug`, `expect`, `strict`, `limitation` or `differs`. */
   readonly oracle: string;
   readonly atUs: number;
   /** The event in which it was found; 0 for a periodic check between two events. */
@@ -123,4 +123,13 @@ export class Violations {
   list(): readonly Violation[] {
     return this.#list;
   }
+}
+
+/** Whether a finding is about what has to hold under any number of disasters (docs/reference/promises.md). */
+export function survivesPileUps(oracle: string, concern: Concern | undefined): boolean {
+  return (
+    !oracleNames.has(oracle) ||
+    ["I6", "I7", "I10", "P11"].includes(oracle) ||
+    (oracle === "P3" && concern === "authority")
+  );
 }

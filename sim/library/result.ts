@@ -11,6 +11,7 @@ import { play, type PlayOptions, type Verdict } from "../play/play.ts";
 import { argument, problemLines, simError } from "./misuse.ts";
 import { unsavedFile, type Script } from "./script.ts";
 import type { Result } from "./surface.ts";
+import { figureNames, figureTable } from "../figures/table.ts";
 
 /** What the user's own oracles and conditions add to a verdict. */
 interface Own {
@@ -23,7 +24,7 @@ export function resultOf(script: Script, options: PlayOptions, verdict: Verdict,
   const violations = [...own.violations, ...verdict.violations].sort((a, b) => a.atUs - b.atUs);
   const warnings = [...problemLines(script.warnings), ...own.warnings, ...(verdict.warnings ?? [])];
   const report = reportOf(unsavedFile, { ...verdict, violations, warnings, ok: violations.length === 0 }, 0);
-  const { ok, fingerprint, convergence, simulated_ms: simulatedMs } = report;
+  const { ok, fingerprint, convergence, figures, simulated_ms: simulatedMs } = report;
   const lines = [
     verdictLine(report, `${spanText(simulatedMs)} simulated`),
     ...findingLines(report),
@@ -35,6 +36,12 @@ export function resultOf(script: Script, options: PlayOptions, verdict: Verdict,
       return { oracle, atMs: atUs / 1_000, bolt: bolt === "" ? null : bolt, text };
     }),
     unjudged: report.unjudged ?? null,
+    limitations: report.limitations ?? [],
+    waiting: report.waiting ?? [],
+    sides: report.sides ?? null,
+    figures: Object.fromEntries(
+      figureNames.map((name) => [name, figures === undefined ? null : figureTable[name].read(figures)]),
+    ),
     warnings,
     convergence:
       convergence === undefined
@@ -66,7 +73,12 @@ function writeReport(
     { ...play(scenario, options), violations },
     contentText(content),
   );
-  const mode = { bytes: false, realCrypto: options.realCrypto, strict: options.isStrict === true };
+  const mode = {
+    bytes: false,
+    realCrypto: options.realCrypto,
+    strict: options.isStrict === true,
+    failOnLimitations: options.failsOnLimitations === true,
+  };
   const page = reportPage([{ report, timeline, isUnsaved: true }], mode, viewerAssets());
   const why = writePieces(file, [page]);
   if (why === null) return;

@@ -23,6 +23,7 @@ export const optionsSchema = z.strictObject({
   bytes: z.boolean().optional(),
   realCrypto: z.boolean().default(false),
   strict: z.boolean().default(false),
+  failOnLimitations: z.boolean().default(false),
   setup: anyFunction.optional(),
 });
 
@@ -34,7 +35,7 @@ const untimed = z.looseObject({
 const answerWithinUs = 60_000_000;
 
 export function startSimulation(scenario: Scenario, options: Options = {}): Simulation {
-  const { seed, bytes, realCrypto, strict } = argument("options", optionsSchema, options);
+  const { seed, bytes, realCrypto, strict, failOnLimitations } = argument("options", optionsSchema, options);
   const given = scriptOf(scenario);
   const chosen = { seed: seed ?? given.scenario.seed, ...(bytes !== undefined && { bytes }) };
   const isAsGiven = chosen.seed === given.content.seed && bytes === undefined;
@@ -43,6 +44,7 @@ export function startSimulation(scenario: Scenario, options: Options = {}): Simu
     inBytes: false,
     realCrypto,
     isStrict: strict,
+    failsOnLimitations: failOnLimitations,
     countsCheckIns: true,
     keepRecords: 0,
   });

@@ -135,12 +135,14 @@ export interface Options {
   readonly realCrypto?: boolean;
   /** A refused step that no expectation asks for is a violation. */
   readonly strict?: boolean;
+  /** A known limitation that the run relies on is a violation. */
+  readonly failOnLimitations?: boolean;
   /** Called at the start of each run, to add oracles and faults. What they remember belongs inside it. */
   readonly setup?: (sim: Simulation) => void;
 }
 
 export interface Violation {
-  /** The name of one's own oracle, the id of a built-in one such as `I1` or `P3`, `expect`, `strict` or `bug`. */
+  /** The name of one's own oracle, the id of a built-in one such as `I1` or `P3`, `expect`, `strict`, `limitation` or `bug`. */
   readonly oracle: string;
   readonly atMs: number;
   /** The bolt concerned; null if it is not about one. */
@@ -152,8 +154,25 @@ export interface Result {
   readonly ok: boolean;
   /** In the order of time; at most three of each oracle and bolt. */
   readonly violations: readonly Violation[];
-  /** Why the built-in oracles did not judge the final state, such as a fault that never ends; null if they did. */
+  /** Why the built-in oracles did not judge the final state, such as an end too soon after a heal; null if they did. */
   readonly unjudged: string | null;
+  /** The known limitations by which the built-in oracles have let something pass, with those whom each concerns. */
+  readonly limitations: readonly {
+    readonly id: string;
+    readonly headline: string;
+    readonly bolts: readonly string[];
+    readonly machines: readonly string[];
+  }[];
+  /** The machines whose bolt a fault keeps away to the end. */
+  readonly waiting: readonly {
+    readonly bolt: string;
+    readonly because: "down" | "paused" | "cut off";
+    readonly machines: readonly string[];
+  }[];
+  /** The servers that were compared with each other at the end; null unless a fault kept some apart. */
+  readonly sides: readonly (readonly string[])[] | null;
+  /** By the names that bounds have in `expect`, with times in ms. Null: nothing was measured. */
+  readonly figures: Readonly<Record<string, number | "never" | null>>;
   /** Signs that the run may have tested less than was meant, such as a condition of `when` that never came about. */
   readonly warnings: readonly string[];
   /** How long the rosters differed after the slowest heal; null if no fault kept them apart, or they still differ. */

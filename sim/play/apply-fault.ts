@@ -111,20 +111,24 @@ function applyMachineFault(run: ScenarioRun, fault: MachineFault, strike: Strike
   const atItsEnd = (action: () => void): void => {
     if ("until" in fault && fault.until !== undefined) world.at(fault.until, action);
   };
+  const takeDown = (): void => {
+    process.isLeftDown = true;
+    strike();
+  };
   switch (fault.fault) {
     case "crash":
     case "power-cut":
-      if (process.isUp()) strike();
+      if (process.isUp()) takeDown();
       process.crash(fault.fault === "power-cut");
       return atItsEnd(() => process.start());
     case "crash-at-effect":
-      process.crashTrigger.arm({ type: "effect", number: fault.number }, strike);
+      process.crashTrigger.arm({ type: "effect", number: fault.number }, takeDown);
       return atItsEnd(() => {
         process.crashTrigger.disarm();
         process.start();
       });
     case "crash-at-write":
-      process.crashTrigger.arm({ type: fault.moment, row: fault.row }, strike);
+      process.crashTrigger.arm({ type: fault.moment, row: fault.row }, takeDown);
       return atItsEnd(() => {
         process.crashTrigger.disarm();
         process.start();
@@ -140,7 +144,7 @@ function applyMachineFault(run: ScenarioRun, fault: MachineFault, strike: Strike
       strike();
       return process.restart();
     case "stop": {
-      if (process.isUp()) strike();
+      if (process.isUp()) takeDown();
       const epoch = process.epoch();
       process.run((driver) => driver.stop(stopTimeout));
       // The process may not have ended yet, because a stop waits for writes and calls.

@@ -98,7 +98,7 @@ export class ScenarioRun {
       scenario,
       world,
       fail: (promise, server, text, concern) => checker.fail(promise, server?.name ?? "", text, concern),
-      excuse: (limitation) => checker.excuse(limitation),
+      excuse: checker.excuse,
       judges: (assertion, isDue) => checker.judges(assertion, isDue),
     });
     const reach = new Reach(world);

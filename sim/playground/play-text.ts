@@ -11,7 +11,7 @@ import { boltNames, loadScenario } from "../scenario/load.ts";
 import { mixesReleases } from "../scenario/releases.ts";
 import type { SimWorld } from "../world/world.ts";
 import { playElsewhere, savedFile, textMax, type Outcome, type Played, type Preview } from "./protocol.ts";
-import { StandingFaults } from "./standing-faults.ts";
+import { standingFaults } from "./standing-faults.ts";
 
 /** A tab that runs out of memory dies with the text in its editor, so it gets this share of the simulator's limits. */
 const limitShare = 0.01;
@@ -60,7 +60,6 @@ export function playText(text: string, onProgress: OnProgress = () => undefined)
 function record(scenario: Scenario, onProgress: OnProgress): Pick<Played, "report" | "history" | "standing"> {
   const endUs = Math.max(1, endOf(scenario));
   let probe: HistoryProbe | undefined;
-  let faults: StandingFaults | undefined;
   let percent = 0;
   let previewUs = firstPreviewUs;
   const options: PlayOptions = {
@@ -74,10 +73,7 @@ function record(scenario: Scenario, onProgress: OnProgress): Pick<Played, "repor
   };
   const verdict = play(scenario, {
     ...options,
-    probeOf(run) {
-      faults = new StandingFaults(run);
-      return (probe = new HistoryProbe(run, { first: 0, last: eventsMax }));
-    },
+    probeOf: (run) => (probe = new HistoryProbe(run, { first: 0, last: eventsMax })),
     onCheck(atUs, { world }) {
       requireRoom(world);
       const reached = Math.min(99, Math.floor((100 * atUs) / endUs));
@@ -90,9 +86,7 @@ function record(scenario: Scenario, onProgress: OnProgress): Pick<Played, "repor
       onProgress({ type: "preview", about, report: { scenario: name, seed }, history, knownUs: atUs });
     },
   });
-  const { violations, standing } = required(faults, "a run was played unwatched").sorted((other) =>
-    play(other, options),
-  );
+  const { violations, standing } = standingFaults(verdict, (other) => play(other, options));
   const history = required(probe, "a run was played without its probe").history({ ...verdict, violations });
   return { report: reportOf(savedFile, verdict, 0), history, standing };
 }

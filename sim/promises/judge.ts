@@ -13,7 +13,7 @@ import type { AgentAct } from "../world/context.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
-import type { LimitationId } from "../invariants/gen/limitations.ts";
+import type { Excuse } from "../invariants/excuses.ts";
 import type { History, SentRequest } from "./history.ts";
 import type { Struck } from "./struck.ts";
 
@@ -33,15 +33,14 @@ export interface Scene {
   readonly struck: Struck;
   /** Reports a broken promise. `server` is null when no single one is to blame. */
   fail(promise: PromiseId, server: SimProcess | null, text: string, concern?: Concern): void;
-  /** Notes that a promise was not kept because of a known limitation. */
-  excuse(limitation: LimitationId): void;
+  readonly excuse: Excuse;
   /** Counts an assertion as judged or skipped, and returns `isDue`. */
   judges(assertion: Assertion, isDue: boolean): boolean;
 }
 
 /** The questions after the end of a run. */
 export interface Audit {
-  /** The servers that run. It is empty when a fault never ends, so that nothing has to have come to rest. */
+  /** The servers that run. It is empty when a fault keeps some apart for good, so that no answer has to be complete. */
   readonly running: readonly SimProcess[];
   /** Those of them that say that they are members. */
   readonly members: readonly SimProcess[];

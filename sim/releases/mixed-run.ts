@@ -65,20 +65,24 @@ export function mixReleases(
     const own = Object.entries(newcomers?.each ?? {}).find(([pattern]) => matchesText(pattern, envoy.hostname));
     installer.installAgent(envoy, own?.[1].release ?? newcomers?.release ?? "current");
   };
-  checker.waives = (oracle, concern) => {
+  checker.waives = (oracle, concern, bolt) => {
     if (
       installer.isMixed() &&
       !checker.judges(`${oracle} a finding while releases are mixed`, isAboutSafety(oracle, concern))
     )
       return true;
     const limitation = limitationFor(oracle, concern, oldest, history);
-    if (limitation !== null) checker.excuse(limitation);
+    if (limitation !== null)
+      checker.excuse(
+        limitation,
+        world.processes.filter(({ name }) => bolt === "" || name === bolt),
+      );
     return limitation !== null;
   };
   history.leavesUnconfirmed = ({ to, request, answer }) => {
     const mayBeLost = answer?.type === "refused" && lostAnswerCodes.includes(answer.refusal.code);
     if (!mayBeLost || !to.build.isOldest || orderIn(request)?.dryRun !== false) return false;
-    checker.excuse("old-refusal-uncertain");
+    checker.excuse("old-refusal-uncertain", [to]);
     return true;
   };
 }

@@ -16,6 +16,7 @@ import { preciseText, spaceTime } from "./space-time.ts";
 import type { CauseChain, RunTimeline } from "./timeline.ts";
 import { oracleText } from "../invariants/violation.ts";
 import { readAssets, singleFilePage, type Assets } from "./single-file.ts";
+import { caveatLines } from "./caveats.ts";
 
 /** A run, with its timeline when the report shows one. */
 export interface ReportedRun {
@@ -48,7 +49,9 @@ export function reportPage(
   assets: Assets = { script: "", style: "" },
 ): string {
   const failed = runs.filter(({ report }) => !report.ok);
-  const verdict = failed.length === 0 ? "all passed" : `${failed.length} failed`;
+  const limited = runs.filter(({ report }) => report.ok && (report.limitations ?? []).length > 0).length;
+  const passed = limited === 0 ? "all passed" : `all passed, ${limited} of them by a known limitation`;
+  const verdict = failed.length === 0 ? passed : `${failed.length} failed`;
   const count = `${runs.length} ${runs.length === 1 ? "run" : "runs"}`;
   const shown = [...failed, ...runs.filter(({ report }) => report.ok)].slice(0, rowsMax);
   const more = runs.length - shown.length;
@@ -71,12 +74,12 @@ ${runs.flatMap((run) => sectionOf(run, mode) ?? [])}
 }
 
 function rowOf(run: RunReport, mode: RunMode, isUnfolded: boolean): Markup {
-  const { scenario, seed, simulated_ms, events, fingerprint, unjudged } = run;
-  const caveat =
-    unjudged === undefined ? "" : markup` <span class="quiet">(no oracle judged the end: ${unjudged})</span>`;
+  const { scenario, seed, simulated_ms, events, fingerprint } = run;
   const converged = convergenceText(run);
-  const warnings = warningLines(run).map((line) => markup`<div class="warning">${line}</div>`);
-  return markup`<tr><td>${verdictOf(run)}</td><td>${scenario}${caveat}${converged === null ? "" : markup`<div class="quiet">${converged}</div>`}${warnings}${figureSummary(run, isUnfolded)}</td><td>${seed}</td>
+  const warnings = [...caveatLines(run), ...warningLines(run)].map(
+    (line) => markup`<div class="warning">${line}</div>`,
+  );
+  return markup`<tr><td>${verdictOf(run)}</td><td>${scenario}${converged === null ? "" : markup`<div class="quiet">${converged}</div>`}${warnings}${figureSummary(run, isUnfolded)}</td><td>${seed}</td>
 <td>${spanText(simulated_ms)}</td><td>${events}</td><td><code>${fingerprint}</code></td>
 <td><code>${repeatCommand(run, mode)}</code></td></tr>`;
 }

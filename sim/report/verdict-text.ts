@@ -9,6 +9,7 @@ import { countText } from "../../src/adapters/wording/amount-text.ts";
 import { spelledOutcome } from "../scenario/spellings.ts";
 import { comparisonLines, type ComparedFigure } from "../figures/comparison.ts";
 import { figureLines } from "../figures/text.ts";
+import { caveatGist, caveatLines, limitationSummary, type Caveats } from "./caveats.ts";
 
 /** Options that all runs of a command share. */
 export interface RunMode {
@@ -18,6 +19,8 @@ export interface RunMode {
   readonly realCrypto: boolean;
   /** Refusals that no expectation asks for fail a run. */
   readonly strict?: boolean;
+  /** A run that relies on a known limitation fails. */
+  readonly failOnLimitations?: boolean;
   /** A run ends at the first check after a violation. */
   readonly failFast?: boolean;
   /** The overrides of `--set`, each as NAME=VALUE. */
@@ -28,7 +31,7 @@ export const realNetworks = ["loopback", "netns"] as const;
 export type RealNetwork = (typeof realNetworks)[number];
 
 /** One run as `vigosim run -o json` prints it; times in ms. */
-export interface RunReport {
+export interface RunReport extends Caveats {
   readonly file: string;
   readonly scenario: string;
   readonly seed: number;
@@ -57,8 +60,6 @@ export interface RunReport {
   }[];
   /** Signs that the run has tested less than was meant. */
   readonly warnings?: readonly string[];
-  /** Why the oracles of the final state were off; left out when they were on. */
-  readonly unjudged?: string;
   /** Left out unless a fault kept the rosters of a simulated run apart, and they agree at the end. */
   readonly convergence?: Convergence;
   /** Left out if nothing was played. */
@@ -99,6 +100,9 @@ export function reportOf(
     // A random scenario has no file, and no author who meant each of its faults to strike.
     ...(verdict.warnings !== undefined && file !== "" && { warnings: verdict.warnings }),
     ...(verdict.unjudged !== undefined && { unjudged: verdict.unjudged }),
+    ...(verdict.limitations !== undefined && { limitations: verdict.limitations }),
+    ...(verdict.waiting !== undefined && { waiting: verdict.waiting }),
+    ...(verdict.sides !== undefined && { sides: verdict.sides }),
     ...(verdict.convergence !== undefined && { convergence: verdict.convergence }),
     ...(verdict.figures !== undefined && { figures: verdict.figures }),
     ...(verdict.load !== undefined && { load: verdict.load }),
@@ -112,11 +116,11 @@ export function reportOf(
 /** The command that repeats the run, quoted for a shell. */
 export function repeatCommand(
   { file, seed, on }: Pick<RunReport, "file" | "seed" | "on">,
-  { bytes, realCrypto, strict, failFast, set = [] }: RunMode,
+  { bytes, realCrypto, strict, failOnLimitations, failFast, set = [] }: RunMode,
 ): string {
   const overrides = set.map((one) => ` --set ${quoted(one)}`).join("");
   const flags = `${bytes ? " --bytes" : ""}${realCrypto ? " --real-crypto" : ""}${strict === true ? " --strict" : ""}`;
-  return `vigosim ${on === undefined ? "run" : `real --on ${on}`} ${quoted(file)}${overrides} --seed ${seed}${flags}${failFast === true ? " --fail-fast" : ""}`;
+  return `vigosim ${on === undefined ? "run" : `real --on ${on}`} ${quoted(file)}${overrides} --seed ${seed}${flags}${failOnLimitations === true ? " --fail-on-limitations" : ""}${failFast === true ? " --fail-fast" : ""}`;
 }
 
 /**
@@ -145,7 +149,13 @@ function measuredLines(run: RunReport, isAlone: boolean): string[] {
 
 /** The first line of a result, not yet sanitized. */
 export function verdictLine(run: RunReport, figures: string): string {
-  const parts = [run.ok ? "pass" : "FAIL", run.scenario, `(seed ${run.seed}, ${figures})`, convergenceText(run)];
+  const parts = [
+    run.ok ? "pass" : "FAIL",
+    run.scenario,
+    `(seed ${run.seed}, ${figures})`,
+    caveatGist(run),
+    convergenceText(run),
+  ];
   return parts.filter((part) => part !== null).join("  ");
 }
 
@@ -171,9 +181,9 @@ export function findingLines(run: RunReport): string[] {
     return `      refused ${when}: ${spelledOutcome(text)}`;
   });
   if (run.refusals_total > refusals.length) refusals.push(`      and ${run.refusals_total - refusals.length} more`);
-  const unjudged = run.unjudged === undefined ? [] : [`      no oracle judged the end: ${run.unjudged}`];
+  const caveats = caveatLines(run).map((line) => `      ${line}`);
   const load = run.load === undefined ? [] : loadLines(run.load).map((line) => `      ${line}`);
-  return [...violations, ...refusals, ...load, ...unjudged];
+  return [...violations, ...refusals, ...load, ...caveats];
 }
 
 export function warningLines({ warnings = [] }: RunReport): string[] {
@@ -204,10 +214,11 @@ function figuresOf({ on, simulated_ms, wall_ms, events, fingerprint }: RunReport
   return `${spanText(simulated_ms)} simulated, ${events} events, ${speed}, ${fingerprint}`;
 }
 
-/** The summary line, unless the line of a single run says it all. */
+/** The summary, unless the line of a single run says it all. */
 export function summaryOf(runs: readonly RunReport[], hasUnprinted = false): string {
   const failed = runs.filter(({ ok }) => !ok).length;
-  return runs.length < 2 && !hasUnprinted ? "" : `${runs.length - failed} passed, ${failed} failed\n`;
+  const lines = [...limitationSummary(runs), `${runs.length - failed} passed, ${failed} failed`];
+  return runs.length < 2 && !hasUnprinted ? "" : `${lines.join("\n")}\n`;
 }
 
 /** A duration, for people. */

@@ -61,6 +61,8 @@ const restartUs = 75_000_000;
 /** News reaches every bolt within so many heartbeats, and every machine within so many check-ins. */
 const heartbeats = 8;
 const checkIns = 3;
+/** In a calm world, a row and the content of a version reach all members well within this time. */
+const spreadingUs = 30_000_000;
 /** On a slower network answers time out without any fault. */
 const latencyMaxUs = 500_000;
 export const always: Span = { fromUs: 0, toUs: Infinity };
@@ -141,6 +143,12 @@ export class Calm {
 
   holdsSince(fromUs: number, extent: Extent): boolean {
     return this.holds({ fromUs, toUs: this.#loop.nowUs }, extent);
+  }
+
+  /** Whether the members were calm then, and for so long afterwards that all have what one had at that moment. */
+  hadTimeToSpread(atUs: number): boolean {
+    const toUs = atUs + spreadingUs;
+    return toUs <= this.#loop.nowUs && this.holds({ fromUs: atUs, toUs }, "members");
   }
 
   /** Whether nothing was disturbed in the span itself. It serves promises that name their own time. */

@@ -4,6 +4,8 @@ import type { ExerciseStep } from "../../scenario/grammar.ts";
 import { Exercise, ExerciseFailed, type Stage } from "./exercise.ts";
 import { repairAll } from "./last-repairs.ts";
 import { drain, enroll, list, publish, push, remove } from "./tasks.ts";
+import type { Ending } from "../ending.ts";
+import { micros } from "../../../src/core/kernel/time.ts";
 
 const tasks: Record<ExerciseStep, (exercise: Exercise) => void> = {
   repair: repairAll,
@@ -20,10 +22,17 @@ const tasks: Record<ExerciseStep, (exercise: Exercise) => void> = {
 };
 
 /**
- * Plays the steps up to the first that fails, and returns a warning for what was skipped. `isSettled` says whether the
- * run has ended in a state that allows an exercise.
+ * Plays the steps up to the first that fails, and returns a warning for what was skipped. If a fault still keeps servers
+ * apart, an exercise has to begin with `repair`, which then ends it.
  */
-export function playExercise(stage: Stage, steps: readonly ExerciseStep[], isSettled: boolean): string[] {
+export function playExercise(stage: Stage, steps: readonly ExerciseStep[], state: Ending["state"]): string[] {
+  const isHealed = state === "cut" && steps[0] === "repair";
+  if (isHealed) {
+    const { loop, calm } = stage.run.world;
+    stage.insert({ fault: "heal", at: micros(Math.ceil(loop.nowUs) + 1_000) });
+    stage.advance(loop.nowUs + calm.settlingUs("fleet"));
+  }
+  const isSettled = isHealed || state === "whole";
   const exercise = new Exercise(stage);
   const { scene, members } = exercise.spanner;
   if (!scene.judges("P11 the exercise", isSettled && members.length > 0))

@@ -9,6 +9,7 @@ import type { Click } from "../clicks.ts";
 import type { Played } from "../protocol.ts";
 import type { Session } from "./session.tsx";
 import type { History } from "../../report/history.ts";
+import { caveatGist, caveatLines } from "../../report/caveats.ts";
 
 interface Props {
   readonly session: Session;
@@ -74,7 +75,8 @@ function Status({ session }: Props): JSX.Element {
 
 function Verdict({ session, report, standing, history: { violations } }: Props & Played): JSX.Element {
   const warnings = warningLines(report);
-  const unjudged = report.unjudged === undefined ? null : `no oracle judged the end: ${report.unjudged}`;
+  const [unjudged] = caveatLines({ ...(report.unjudged !== undefined && { unjudged: report.unjudged }) });
+  const limited = caveatGist({ limitations: report.limitations ?? [] });
   const isUpset = violations.length === 0 && standing.faults.length > 0;
   const faults = standing.faults.join(", ");
   const upset = isUpset ? `No bug was found; ${standing.effects[0]}` : null;
@@ -89,6 +91,7 @@ function Verdict({ session, report, standing, history: { violations } }: Props &
           <b class={report.ok ? "pass" : "fail"}>{report.ok ? "pass" : "FAIL"}</b>
         )}{" "}
         {gist}
+        {limited !== null && `, ${limited}`}
         {warnings.length > 0 && ", with a warning"}
       </summary>
       {violations.slice(0, violationsMax).map(({ atUs, text }) => (
@@ -105,10 +108,8 @@ function Verdict({ session, report, standing, history: { violations } }: Props &
           Because {faults}: {effect}
         </p>
       ))}
-      {standing.faults.length > 0 && (
-        <p>On the command line, vigosim run counts the effects of such a fault as failures.</p>
-      )}
-      {[...warnings, ...(unjudged === null ? [] : [unjudged])].map((line) => (
+      {isUpset && !report.ok && <p>On the command line, vigosim run fails for an unmet expectation.</p>}
+      {[...caveatLines(report), ...warnings].map((line) => (
         <p class="warning">{line}</p>
       ))}
       <p class="quiet">

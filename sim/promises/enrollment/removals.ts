@@ -87,14 +87,15 @@ export class Removals {
       const restoredUs = scene.history.rewinds.findLast(({ server }) => server === by)?.atUs ?? -1;
       if (restoredUs > removal.order.sentUs && servesBlindly(scene, by, restoredUs))
         scene.fail("P2", by, `serves ${envoy.hostname} without any news, and does not say so`);
-      return scene.excuse(knowledge.ignoranceOf([removal.news]));
+      return scene.excuse(knowledge.ignoranceOf([removal.news]), [by, envoy]);
     }
     const undoings = this.#undoings.filter(
       (sent) => mayUndo(scene, sent, envoy.id, removal.order) && !this.#lapses.hasLapsed(sent, machine, by),
     );
     if (undoings.length === 0)
       scene.fail("P2", by, `serves ${envoy.hostname}, which an operator has taken out`, "withdrawals");
-    else if (!undoings.some((sent) => isAimedAt(sent, removal.order))) scene.excuse("removal-undone-by-cut");
+    else if (!undoings.some((sent) => isAimedAt(sent, removal.order)))
+      scene.excuse("removal-undone-by-cut", [by, envoy]);
   }
 
   /** Called when a bolt tells a machine that it is out. */
@@ -152,7 +153,8 @@ export class Removals {
       const orders = machines.takeOutsOf(machine);
       const isChosen = orders.some((order) => isAimedAt(sent, order));
       if (listed !== undefined && !isChosen) {
-        if (orders.some((order) => mayBeSignedAlone(scene, sent, order))) scene.excuse("removal-undone-by-cut");
+        if (orders.some((order) => mayBeSignedAlone(scene, sent, order)))
+          scene.excuse("removal-undone-by-cut", [to, envoy]);
         else scene.fail("P2", to, `undoes a removal of ${envoy.hostname} that is not meant`, "orders");
       }
       const sides = orders.map((order) => sideOfCut(scene, sent, order));

@@ -146,7 +146,7 @@ export class Tokens {
     if (isOut && !mayBeInherited(scene, token)) fail("of a bolt that was removed", "authority");
     if (token.revocations.length > 0) {
       if (token.revocations.some(isKnown)) fail("that was revoked");
-      else scene.excuse(knowledge.ignoranceOf(token.revocations));
+      else scene.excuse(knowledge.ignoranceOf(token.revocations), [...deciders, assignment.hostname]);
     }
     if (owner !== null) this.#judgeCount(token, owner, sinceUs, fail);
   }
@@ -261,7 +261,7 @@ export class Tokens {
       if (takeOuts.length === 0 || token.signed.message.count <= exactUsesMax) return true;
       const hasOther = [...this.byId.values()].some((other) => other !== token && other.askers.has(machine));
       if (!hasOther && machine.askingSinceUs === null) return true;
-      scene.excuse("token-use-given-back");
+      scene.excuse("token-use-given-back", [machine.envoy]);
       return false;
     });
     return [...new Map(lasting.map((use) => [use.machine, use])).values()];
@@ -301,7 +301,7 @@ export class Tokens {
     });
     if (here.length - forgotten.length > count) fail("whose uses are spent");
     else if (here.length > count)
-      scene.excuse(this.#truth.knowledge.ignoranceOf(forgotten.flatMap(({ news }) => news ?? [])));
+      scene.excuse(this.#truth.knowledge.ignoranceOf(forgotten.flatMap(({ news }) => news ?? [])), [owner]);
     else if (here.length + lasting.filter((use) => this.#isInherited(use, owner, sinceUs)).length > count)
       fail("whose uses were spent at its primary");
   }

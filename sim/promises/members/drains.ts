@@ -127,8 +127,9 @@ export class DrainsJudge implements Judge {
         server,
         `is ${state} with ${counted} machines to go, and ${known.length} depend on it, such as ${names.join(" and ")}`,
       );
-    else if (remembered.length > counted) this.#scene.excuse("drain-misses-arrivals");
-    else if (state === "drained" && machines.length > 0) this.#scene.excuse("drain-misses-forgotten");
+    else if (remembered.length > counted) this.#scene.excuse("drain-misses-arrivals", [server, ...remembered]);
+    else if (state === "drained" && machines.length > 0)
+      this.#scene.excuse("drain-misses-forgotten", [server, ...machines]);
   }
 
   /**
@@ -174,7 +175,7 @@ export class DrainsJudge implements Judge {
       if (isHere && hasTarget && targets.every((to) => isPretext(this.#scene, sight, to, why)))
         this.#scene.fail("P2", server, `does not drain ${hostname} because of ${why}, which is not true`);
       if (isHere || why !== "NOT_ARRIVED") continue;
-      if (envoy.hasForgottenAdoption) this.#scene.excuse("restored-while-moving");
+      if (envoy.hasForgottenAdoption) this.#scene.excuse("restored-while-moving", [server, envoy]);
       else this.#scene.fail("P7", server, `is never drained: it waits for ${hostname}, which another bolt serves`);
     }
   }

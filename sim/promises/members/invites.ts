@@ -32,7 +32,7 @@ export function closedBy(
     const hasHeardLater = (reportOf(sight, mint.origin)?.incarnation ?? 0) > mint.incarnation;
     if (made.epoch !== made.to.epoch() || (own?.incarnation ?? 0) > mint.incarnation)
       return made.to === server || hasHeardLater ? true : undefined;
-    if (isRestored && hasHeardLater) scene.excuse("invite-listed-void");
+    if (isRestored && hasHeardLater) scene.excuse("invite-listed-void", [server]);
     return isRestored && (hasHeardLater || hasRivalBranch(list, mint)) ? undefined : false;
   };
   // A bolt notices a jump of its clock late, and keeps its own time when the clock goes back or stands still.

@@ -181,7 +181,8 @@ export class MovesJudge implements Judge {
     if (target !== undefined && !this.#orders.mayBeActive(target, fromUs - handOverUs))
       this.#scene.fail("P2", by, `has handed ${what}, which is being drained`, "orders");
     if (isReassigned) return;
-    if (order === undefined && by.id !== held.owner && this.#wasOffered(envoy, to)) this.#scene.excuse("offer-left");
+    if (order === undefined && by.id !== held.owner && this.#wasOffered(envoy, to))
+      this.#scene.excuse("offer-left", [envoy]);
     else if (order === undefined)
       this.#scene.fail("P2", by, `has handed ${what}, and no order in force says so`, "orders");
     else if (other === undefined && isDirect) this.#judgeRate(order, by);

@@ -151,7 +151,7 @@ export class OrdersJudge implements Judge {
     );
     if (revoked?.type !== "revoked" || !isFirst) return;
     const hasHeard = known.every((list) => list.counting("revoke").some(({ body }) => body.mint === mint));
-    if (revoked.invite.mode === "key-bound" && !hasHeard) this.#scene.excuse("invite-revocation-unheard");
+    if (revoked.invite.mode === "key-bound" && !hasHeard) this.#scene.excuse("invite-revocation-unheard", [to]);
     else this.#scene.fail("P6", to, "has joined by an invite whose revocation was confirmed", "withdrawals");
   }
 

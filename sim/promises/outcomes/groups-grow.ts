@@ -23,8 +23,12 @@ export function groupsGrow(scene: Scene): Judge {
   const isLiving = (envoy: SimEnvoy): boolean => !envoy.isEphemeral || envoy.isUp();
   const isKnownGone = (envoy: SimEnvoy): boolean =>
     world.processes.some((server) => server.isUp() && envoy.hasSignedOff(server.id));
-  const mayKeepRecords = (): boolean =>
-    world.processes.some((one) => one.status()?.phase === "left" || !one.isUp() || one.status()?.rollout !== undefined);
+  /** Whether a rollout may need its record, or its bolt is lost. */
+  const mayKeepItsPlace = (envoy: SimEnvoy): boolean => {
+    const owner = envoy.placement()?.owner;
+    const servers = world.processes.filter(({ id }) => owner === undefined || id === owner);
+    return servers.some((one) => !one.isServing() || one.status()?.rollout !== undefined);
+  };
 
   return {
     onBoltReply: (envoy, by, request, reply) => {
@@ -40,8 +44,8 @@ export function groupsGrow(scene: Scene): Judge {
       const span = { fromUs: nowUs - withinUs, toUs: nowUs };
       const isAble = !(["server", "member", "move"] as const).some((scope) => world.calm.had(scope, span));
       if (!scene.judges("O2 a new machine waits for a place", isAble)) return;
-      if (others.filter((one) => !isKnownGone(one)).length >= most && mayKeepRecords())
-        scene.excuse("dead-machine-keeps-place");
+      if (others.filter((one) => isLiving(one) || (!isKnownGone(one) && mayKeepItsPlace(one))).length >= most)
+        scene.excuse("dead-machine-keeps-place", [by, envoy]);
       else scene.fail("O2", by, `keeps a new machine out of a group that has room; ${envoy.hostname}`);
     },
   };

@@ -115,7 +115,7 @@ export class PausedBolts implements Judge {
         return why === "silent" && bolt === by.name && isDuring && hostnames.some((one) => one === envoy.hostname);
       });
       if (isBlamed !== true) continue;
-      if (onlyInEpoch !== null && onlyInEpoch !== by.epoch()) this.#scene.excuse("hold-not-stored");
+      if (onlyInEpoch !== null && onlyInEpoch !== by.epoch()) this.#scene.excuse("hold-not-stored", [by, envoy]);
       else this.#scene.fail("R3", by, `halts a rollout for the silence of ${envoy.hostname}, which is held`);
     }
   }

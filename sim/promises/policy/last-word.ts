@@ -77,11 +77,11 @@ export class LastWord implements Judge {
       // A server that has joined keeps its own policy while the spanner has none.
       if ((other?.row ?? status.policy?.row ?? null) === null || other?.tree === status.policy?.tree) continue;
       if (!peers.includes(first) && !peersOf(first, audit).includes(server))
-        this.#scene.excuse("sides-removed-each-other");
+        this.#scene.excuse("sides-removed-each-other", [first, server]);
       else if (this.#servesUndone(first, audit) || this.#servesUndone(server, audit))
-        this.#scene.excuse("undone-version-served");
+        this.#scene.excuse("undone-version-served", [first, server]);
       else if (this.#hasLostUndone(first, audit) || this.#hasLostUndone(server, audit))
-        this.#scene.excuse("no-version-after-cut");
+        this.#scene.excuse("no-version-after-cut", [first, server]);
       else this.#scene.fail("P2", server, `ends with another policy than ${first.name}`);
     }
   }

@@ -144,8 +144,8 @@ export class Pushes implements Judge {
     if (isBusy || envoy.freeFromUs() > world.loop.nowUs) owed.busyUs = world.loop.nowUs;
     if (world.loop.nowUs <= owed.busyUs + soonUs) return true;
     if (checkIn === "served") {
-      if (this.#mayBeLost(owed)) this.#scene.excuse("push-lost");
-      else if (this.#mayBeAtFormerBolt(owed)) this.#scene.excuse("counted-twice");
+      if (this.#mayBeLost(owed)) this.#scene.excuse("push-lost", [envoy]);
+      else if (this.#mayBeAtFormerBolt(owed)) this.#scene.excuse("counted-twice", [envoy]);
       else
         this.#scene.fail(
           "P2",

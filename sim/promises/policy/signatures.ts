@@ -137,8 +137,9 @@ export class Signatures implements Judge {
       // A bolt with `policy.accept` may have an older base than the bolt that the machine came from.
       const bases = server.config.policyAccept === null ? null : this.#publications.basesAt(server);
       if (bases?.some((base) => mayRefuse(this.#authors, envoy, base))) continue;
-      if (this.#ahead.mayKeep(envoy, server, audit)) this.#scene.excuse("machine-ahead");
-      else if (this.#publications.isBaseLost(server, peersOf(server, audit))) this.#scene.excuse("base-lost");
+      if (this.#ahead.mayKeep(envoy, server, audit)) this.#scene.excuse("machine-ahead", [server, envoy]);
+      else if (this.#publications.isBaseLost(server, peersOf(server, audit)))
+        this.#scene.excuse("base-lost", [server, envoy]);
       else this.#scene.fail("P3", server, `${envoy.hostname} ends without the live list and release`);
     }
   }

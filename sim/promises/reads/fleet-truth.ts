@@ -262,7 +262,7 @@ export function mayLinger({ scene, calm }: Evidence, machine: LoggedMachine, spa
   const fence = agent.placement()?.fence ?? Infinity;
   const isAwaitedAbove = (): boolean => offeredTo.size > 0 && stays.some(({ placement }) => placement.fence > fence);
   if (hasOldImage && isAwaitedAbove()) {
-    scene.excuse("restored-while-moving");
+    scene.excuse("restored-while-moving", [agent]);
     return true;
   }
   if (calm.holds(span, "members")) return false;

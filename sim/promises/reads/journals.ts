@@ -380,7 +380,7 @@ export class JournalJudge {
       if (length < 0 && !isWhole(server)) fail(`calls the torn journal of ${name} intact`);
       if (complete && members.includes(bolt) && this.#lostWhatWasWitnessed(evidence, server, reading)) {
         const isAlone = members.every((id) => id === bolt || (isCopy(id) && this.#wasDeclaredDead(id)));
-        if (isAlone && witnesses.length === 0) this.#scene.excuse("witnesses-dead");
+        if (isAlone && witnesses.length === 0) this.#scene.excuse("witnesses-dead", [server]);
         else fail(`calls the journal of ${name} intact, which has lost entries`);
       }
       const vouching = witnesses.filter(({ seq }) => seq === head?.seq).length;

@@ -90,7 +90,7 @@ export function judgeSurvivors(
       // Other judges look at a journal that is read itself, unless it has lost the entry.
       if (!scene.history.hasForgotten(server, atUs, fromUs) || isTampered(server)) continue;
       if (keepers.length > 0 && hasSettled(evidence, server, first)) fail("lacks an order that a restore took from");
-      else scene.excuse("journal-entries-lost");
+      else scene.excuse("journal-entries-lost", [server]);
     } else if (keepers.length > 0 && isOfOneLife(evidence, server, isTampered)) {
       fail(`lacks an order that ${keepers[0]?.name} has witnessed of`);
     } else if (due.linked.includes(asked.id) && !wasRewound(evidence, asked)) {

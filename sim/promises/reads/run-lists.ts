@@ -86,7 +86,7 @@ function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"runs", "runs">>): v
       machine !== undefined &&
       evidence.scene.struck.excuses("agent image", [machine.agent])
     )
-      evidence.scene.excuse("run-reported-again");
+      evidence.scene.excuse("run-reported-again", [machine.agent]);
     else fail(`has a run of ${machine?.agent.hostname} twice`);
   }
   const last = lastOf(walk).answer.next === null ? null : runs.at(-1);
@@ -127,9 +127,9 @@ function dueRuns(evidence: Evidence, choice: Choice, answers: Walk<Sourced>): Po
       const isRead = (one: Sourced): boolean =>
         cameAlong(evidence, machine, taken, one) || hasSource(evidence, taken, one);
       if (leftUs <= 0 || !answers.every(isRead)) continue;
-      if (wasReplaced(evidence, machine, taken)) evidence.scene.excuse("run-reported-again");
-      else if (hasRotted(evidence, envoy, run)) evidence.scene.excuse("damaged-run-left-out");
-      else if (mayLookOlder(evidence, taken, leftUs, span)) evidence.scene.excuse("run-expires-early");
+      if (wasReplaced(evidence, machine, taken)) evidence.scene.excuse("run-reported-again", [machine.agent]);
+      else if (hasRotted(evidence, envoy, run)) evidence.scene.excuse("damaged-run-left-out", [machine.agent]);
+      else if (mayLookOlder(evidence, taken, leftUs, span)) evidence.scene.excuse("run-expires-early", [machine.agent]);
       else due.push({ envoy, startedMs: run.startedMs, number: run.number });
     }
   }
@@ -234,13 +234,13 @@ function hasSource(evidence: Evidence, taken: Acknowledged, { answer, request, f
   const source = answer.bolts.find(({ bolt }) => bolt === server.id);
   if (source?.source === "missing" || scene.world.hasTwin(server.id)) return false;
   const isLost = source === undefined || [fromUs, toUs].some((one) => scene.history.hasForgotten(server, atUs, one));
-  if (isLost && (request.bolt ?? null) === null) scene.excuse("runs-lost-with-bolt");
+  if (isLost && (request.bolt ?? null) === null) scene.excuse("runs-lost-with-bolt", [server]);
   if (isLost) return false;
   if (source.source === "live") return true;
   if (!isCopyKept(evidence, server)) return false;
   const marginUs = fromUs - 1_000 * (source.ageMs ?? 0) - 5_000_000 - atUs;
   if (isSynced || marginUs > clockSpreadUs(evidence, toUs)) return true;
-  if (marginUs > 0) scene.excuse("run-aged-by-other-clock");
+  if (marginUs > 0) scene.excuse("run-aged-by-other-clock", [server]);
   return false;
 }
 

@@ -141,7 +141,7 @@ function judgeSums(evidence: Evidence, server: SimProcess, rows: readonly EnvoyR
   const mayBeLost = seats > due && seats <= counted.length && scene.world.calm.had("server");
   if (isRight || mayBeLost || (license.mode !== "local" && (isCapped || hasLostBolt))) return;
   const forgotten = rows.filter((row) => hasForgotten(evidence, server, row)).length;
-  if (seats < due && seats + forgotten >= due) scene.excuse("silent-machine-forgotten");
+  if (seats < due && seats + forgotten >= due) scene.excuse("silent-machine-forgotten", [server]);
   else scene.fail("P6", server, `counts ${seats} seats against its license, and lists ${due} machines`);
 }
 

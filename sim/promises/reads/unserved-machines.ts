@@ -135,7 +135,7 @@ function judgeLeft(
   if (row === undefined && !isExpected) {
     const mayHaveExpired = scene.world.loop.nowUs - stay.toUs > (server.config.forgetAfterUs ?? usualForgetAfter);
     if (machine.agent.isEphemeral && (mayHaveExpired || machine.agent.mayBeForgotten())) return;
-    if (observers.length === 0) scene.excuse("machine-in-no-copy");
+    if (observers.length === 0) scene.excuse("machine-in-no-copy", [machine.agent]);
     else scene.fail("P5", server, `has lost sight of ${hostname}, which nobody has removed`);
   }
   if (row?.bolt === stay.server.id && !words.includes(row.unserved ?? ""))

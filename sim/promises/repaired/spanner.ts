@@ -100,7 +100,7 @@ export class Spanner {
     const hostname = enrolledAs(envoy);
     if (row === undefined) return `lacks ${hostname}`;
     if (row.moving !== undefined && (envoy.hasForgottenAdoption || this.scene.world.hasTwin(row.moving.from))) {
-      this.scene.excuse(envoy.hasForgottenAdoption ? "restored-while-moving" : "clone-began-move");
+      this.scene.excuse(envoy.hasForgottenAdoption ? "restored-while-moving" : "clone-began-move", [envoy]);
       return null;
     }
     if (row.hostname !== hostname) return `has ${hostname} as ${row.hostname}`;
@@ -118,7 +118,7 @@ export class Spanner {
       if (!isSilent && envoy.refusal === envoyTakenOut) {
         if (row.unserved === undefined || knowsRemoval(this.scene.world.processes, envoy.id))
           return `has ${hostname}, which is refused as removed`;
-        this.scene.excuse("order-not-passed-on");
+        this.scene.excuse("order-not-passed-on", [envoy]);
       }
       const isOnline = row.reachability === "online" && row.unserved === undefined && row.moving === undefined;
       return isOnline && isSilent ? `has ${hostname} as online, and it is off` : null;
@@ -133,7 +133,7 @@ export class Spanner {
     if (!isSilent || owner === undefined || mayBeRemoved || envoy.mayBeForgotten()) return null;
     const mayBeForgotten = history.hasRewoundSince(0, [owner]) || this.scene.world.hasTwin(owner.id);
     if (!mayBeForgotten || hasGotBack(owner, envoy.id)) return `lacks ${hostname}, which is off`;
-    this.scene.excuse("silent-machine-forgotten");
+    this.scene.excuse("silent-machine-forgotten", [owner, envoy]);
     return null;
   }
 }

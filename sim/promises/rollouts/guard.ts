@@ -62,8 +62,8 @@ class Watched {
   trials = 0;
   /** When those began that have followed its start and the last word of any bolt. */
   trialsUs: number[] = [];
-  /** The run that took the version back, while runs are of the catalog before it. */
-  back: { readonly atUs: number } | null = null;
+  /** The run that took the version back, while runs are of the catalog before it, and a bolt that was in reach then. */
+  back: { readonly atUs: number; readonly near: SimProcess | undefined } | null = null;
   isRefusing = false;
   /** When it was given the first of the guarded versions that it has had in a row. */
   guardedUs: number | null = null;
@@ -178,7 +178,7 @@ export class Guards implements Judge {
     if (spell?.before?.fingerprint === fingerprint) this.#judgeRemains(course, spell);
     if (isBack) {
       if (back !== null) return;
-      watched.back = { atUs: this.#around.nowUs };
+      watched.back = { atUs: this.#around.nowUs, near: this.#boltInReach(course, watched.heardUs) };
       if (!watched.isUnhealthy) this.#judgeTrial(course, watched);
       return;
     }
@@ -250,7 +250,7 @@ export class Guards implements Judge {
     if (restedUs < leastUs * 4 ** trialsUs.length)
       fail(`again only ${Math.round(restedUs / 1e6)}s after its last trial`);
     trialsUs.push(this.#around.nowUs);
-    const near = this.#wasCutOff(course, heardUs) ? undefined : this.#boltInReach(course, heardUs);
+    const near = this.#wasCutOff(course, heardUs) ? undefined : watched.back?.near;
     if (near !== undefined) fail(`for want of a bolt, though ${near.name} is in reach`);
   }
 
@@ -259,11 +259,12 @@ export class Guards implements Judge {
     const fail = (text: string): void =>
       this.#scene.fail("R3", null, `${course.hostname} blames ${spell.rollout.name} ${text}`);
     if (back === null) return fail("without a cause");
+    if (back.near !== undefined) return fail(`for an outage, although ${back.near.name} was in reach`);
     const triedUs =
       Math.min(heardUs > back.atUs ? heardUs : Infinity, this.#around.nowUs) - Math.max(back.atUs, startedUs);
     const mostUs = Math.min(Math.max(spell.rollout.guardUs, toldUs), trialUsMax) + 2 * this.#roundUs();
     if (triedUs > mostUs + 2 * this.#scene.scenario.bolts.checkin) fail("for an outage that outlasted its trial");
-    else this.#scene.excuse("outage-blamed-on-version");
+    else this.#scene.excuse("outage-blamed-on-version", [course.envoy]);
   }
 
   #judgeRemains(course: Course, spell: Spell): void {

@@ -192,7 +192,7 @@ export class Halts implements RolloutJudge {
     if (rollout.changes(course) === false) return "it does not change";
     if (why === "failed" && rollout.wasFailing(course) === true && rollout.hasOnlyOldFailures(course)) {
       if (rollout.opened <= rollout.lastWave || rollout.halts.size < 2) return "was failing before";
-      this.#scene.excuse("earlier-failure-forgotten");
+      this.#scene.excuse("earlier-failure-forgotten", [envoy]);
     }
     // A machine that falls silent on an unfinished version counts against the next, if that came before anybody knew.
     const hadUnfinished = [...givings.values()].some(

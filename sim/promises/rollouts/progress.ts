@@ -117,9 +117,11 @@ export class Progress implements RolloutJudge {
       const served = this.#courses.named(hostname)?.service?.by.status()?.policy;
       return served !== undefined && (served === null || keyOf(served) !== keyOf(rollout.served));
     };
-    if (lapsed?.hostnames.some(isElsewhere) === true) this.#scene.excuse("served-another-version");
+    if (lapsed?.hostnames.some(isElsewhere) === true)
+      this.#scene.excuse("served-another-version", [server, ...lapsed.hostnames.filter(isElsewhere)]);
     else if (lapsed !== undefined) fail("R3", ` for the silence of ${lapsed.hostnames[0]}, which is heard well`);
-    else if (near !== undefined && this.#hasIgnoredSkip(server, near.id, rollout)) this.#scene.excuse("skip-ignored");
+    else if (near !== undefined && this.#hasIgnoredSkip(server, near.id, rollout))
+      this.#scene.excuse("skip-ignored", [server]);
     else if (near !== undefined) fail("R2", ` for ${near.name}, which runs and is in reach`);
     else if (fit !== undefined) fail("R3", ` for the canary ${fit}, which is well`);
     else if (prompt !== undefined) fail("R3", ` for the run of ${prompt}, which has ended`);

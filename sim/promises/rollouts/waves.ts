@@ -71,7 +71,7 @@ export class Waves implements RolloutJudge {
         if (isCanary && !this.#hasRun(rollout, course) && !rollout.mayBeExcused(course))
           fail("R3", `its canary ${course.hostname} has not run it`);
         else if (this.#isPassedBy(rollout, course) && !rollout.mayBePaused(course)) {
-          if (this.#hasClone(course.service?.by)) this.#scene.excuse("clone-passes-wave");
+          if (this.#hasClone(course.service?.by)) this.#scene.excuse("clone-passes-wave", [course.envoy]);
           else fail("R1", `${course.hostname} was online and has not got it`);
         }
         continue;
@@ -83,7 +83,7 @@ export class Waves implements RolloutJudge {
       // A latecomer counts against the tolerance of its own wave.
       const wave = isCanary ? turn : (rollout.waveOf(course) ?? turn);
       if (excuse === null) append(troubles, wave, `${course.hostname} of wave ${turn} ${why}`);
-      else if (excuse !== "ordered") this.#scene.excuse(excuse);
+      else if (excuse !== "ordered") this.#scene.excuse(excuse, [course.envoy]);
     }
     for (const [wave, [first, ...more]] of troubles)
       if (more.length >= rollout.tolerated(wave)) fail("R1", `${first}${more.length > 0 ? ", like others" : ""}`);

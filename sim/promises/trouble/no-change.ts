@@ -110,7 +110,7 @@ export class NoChange implements Judge {
     }
     if ("dryRun" in answer && answer.dryRun) this.#fail(order, "was no dry run, and its answer says that it was");
     this.#judgeChange(order);
-    if (order.hasLeftOffer && outcomeOf(sent) === "refused") this.#scene.excuse("offer-left");
+    if (order.hasLeftOffer && outcomeOf(sent) === "refused") this.#scene.excuse("offer-left", [sent.to]);
     const isForeseen = answer.type === "refused" && answer.refusal.code === order.knownRefusal && !order.isDisturbed;
     if (isForeseen && order.preview !== null && order.preview.type !== "refused")
       this.#fail(order, `is refused with ${order.knownRefusal}, which its dry run knew and did not say`);
@@ -118,25 +118,26 @@ export class NoChange implements Judge {
       order.isDisturbed ||= sent.to.status()?.rows !== order.rowsAtLeave;
     const difference = order.preview === null || order.isDisturbed ? null : differenceOf(order.preview, answer);
     if (difference === null) return;
-    if (answer.type === "refused" && order.hasAskedReceiver) this.#scene.excuse("dry-run-asks-no-target");
+    if (answer.type === "refused" && order.hasAskedReceiver) this.#scene.excuse("dry-run-asks-no-target", [sent.to]);
     else if (
       answer.type === "refused" &&
       "sent" in sent.request &&
       sent.request.sent !== undefined &&
       ofSignatures.has(answer.refusal.code)
     )
-      this.#scene.excuse("dry-run-unsigned");
+      this.#scene.excuse("dry-run-unsigned", [sent.to]);
     else if (
       answer.type === "refused"
         ? order.hasAskedElder
         : order.hasAskedMembers && /^in removed\.(?:cut|by|waiting)/u.test(difference)
     )
-      this.#scene.excuse("dry-run-of-removal");
-    else if (difference === "in removed.waiting" && this.#bringsBack(sent)) this.#scene.excuse("dry-run-of-removal");
+      this.#scene.excuse("dry-run-of-removal", [sent.to]);
+    else if (difference === "in removed.waiting" && this.#bringsBack(sent))
+      this.#scene.excuse("dry-run-of-removal", [sent.to]);
     else if (order.preview?.type === "removals-undone" && wordOf(answer) === "CUT_INVALID" && !this.#isRemoved(sent))
-      this.#scene.excuse("dry-run-of-removal");
+      this.#scene.excuse("dry-run-of-removal", [sent.to]);
     else if ([order.preview, answer].some(isHeardByOther) && (sent.to.outline()?.links.size ?? 0) > 2)
-      this.#scene.excuse("dry-run-other-witnesses");
+      this.#scene.excuse("dry-run-other-witnesses", [sent.to]);
     else this.#fail(order, `answers otherwise than its dry run: ${difference}`);
   }
 

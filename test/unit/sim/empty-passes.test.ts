@@ -132,8 +132,20 @@ test("a failed expectation says that its bolt is off, and whom nobody serves", (
 });
 
 test.each([
-  [["{at: 30s, fault: isolate, bolts: b2}"], "5m", "the fault isolate never ends"],
-  [["{at: 30s, fault: heal}", "{at: 40s, fault: pause, bolt: b2}"], "5m", "the fault pause never ends"],
+  [
+    ["{at: 30s, fault: isolate, bolts: b2}"],
+    "4m",
+    "the fault isolate never ends, and the run ends less than 5m after it begins",
+  ],
+  [
+    ["{at: 30s, fault: isolate, bolts: b2}", "{at: 6m, do: publish, on: b1, says: late}"],
+    "10s",
+    "the fault isolate never ends, so settle has to be at least 1m",
+  ],
+  [["{at: 30s, fault: isolate, bolts: b2}"], "5m", undefined],
+  [["{at: 30s, fault: stream-corrupt, share: 1%}"], "5m", "the fault stream-corrupt never ends"],
+  [["{at: 30s, fault: slow, bolt: b2, speed: 1%}"], "5m", "of b2, which stays short of processor time"],
+  [["{at: 30s, fault: heal}", "{at: 40s, fault: disk-full, bolt: b2}"], "5m", "of b2, whose disk keeps failing"],
   [
     ["{at: 30s, fault: isolate, bolts: b2}", "{at: 40s, fault: heal}"],
     "1m",

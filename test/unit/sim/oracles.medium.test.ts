@@ -138,11 +138,10 @@ test("SM-9 I2 a hand-over that was acknowledged and never reached its agent is r
   const { process, envoy } = boltOf("b1");
   const { placement } = placedAt(envoy, {}).receipt.message;
   const placements = new Placements();
-  placements.acknowledge(process, { envoy: envoy.id, placement });
+  placements.acknowledge(process, { envoy: envoy.id, placement }, 0);
   expect(placements.lostHandOvers([envoy], [process])).toEqual([]);
-  placements.acknowledge(process, { envoy: envoy.id, placement: { ...placement, generation: 2 } });
-  const text = "handed web1.b1.example.com over, and its agent never heard of it";
-  expect(placements.lostHandOvers([envoy], [process])).toEqual([[process, ["I2", text]]]);
+  placements.acknowledge(process, { envoy: envoy.id, placement: { ...placement, generation: 2 } }, 0);
+  expect(placements.lostHandOvers([envoy], [process])).toEqual([{ envoy, source: process, atUs: 0 }]);
 });
 
 test("SM-9 I2 a row that only the disk of a switched off machine has is missed by nobody", () => {

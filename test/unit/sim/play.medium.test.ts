@@ -15,6 +15,7 @@ import { playLines } from "../../support/play-lines.ts";
 import { RosterScript } from "../../support/roster-builder.ts";
 import { keyOf } from "../../support/toy-signatures.ts";
 import { unsigned } from "../../support/verified.ts";
+import { endingOf } from "../../../sim/play/ending.ts";
 
 const three = [
   "name: three",
@@ -114,7 +115,7 @@ test("SM-9 I2 I10 a promise that is not kept and a secret that shows are reporte
   checker.acknowledge({ what: "a row nobody has", by: b1, genesis, row: "f".repeat(64) as never, admits: null });
   checker.addSecret("name of b1", toHex(new Uint8Array([7])));
   checker.checkText(b1, "the secret is 07");
-  const oracles = checker.finish(run.world.processes, ["an invite on b1"]).map(({ oracle }) => oracle);
+  const oracles = checker.finish(endingOf(run).sides, ["an invite on b1"]).map(({ oracle }) => oracle);
   expect(oracles).toContain("I2");
   expect(oracles).toContain("I10");
   expect(oracles).toContain("I12");

@@ -3,8 +3,6 @@ import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { applyClick, type Click } from "../../../sim/playground/clicks.ts";
 import { playText } from "../../../sim/playground/play-text.ts";
-import { StandingFaults } from "../../../sim/playground/standing-faults.ts";
-import { beginPlay } from "../../../sim/play/play.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
 import { withItem, withKey } from "../../../sim/playground/yaml-edits.ts";
 import { fieldAt, linkFaultsAt, machinesAt, rosterGroups, strikes } from "../../../sim/report/snapshot.ts";
@@ -129,17 +127,9 @@ test("an expectation that is also unmet without the crash stays a violation", ()
   expect(standing.effects).toEqual(["1 machine waits for b2"]);
 });
 
-test("a violation stays one behind the machines of a bolt that is down", () => {
-  const text = `${base.replace('hostname: "web', 'envoys: 4, hostname: "web{n}')}  - {at: 10s, fault: crash, bolt: b1}`;
-  const loaded = loadScenario(text, "crash.yaml");
-  if (!loaded.ok) throw new Error(JSON.stringify(loaded));
-  const playing = beginPlay(loaded.scenario, { seed: 1, inBytes: false, realCrypto: false, keepRecords: 1 });
-  const faults = new StandingFaults(playing.run);
-  const verdict = playing.finish();
-  const planted = ["web1.b2.example.com is served by nobody", "web1.b1.example.com is served by b2, b3"];
-  for (const finding of planted) playing.run.checker.fail("I1", "", finding);
-  const { violations, standing } = faults.sorted(() => verdict);
-  expect([violations.map((one) => one.text), standing.effects]).toEqual([planted, ["4 machines wait for b1"]]);
+test("the machines of a bolt that is down wait, and vigosim run passes too", () => {
+  const { report, history, standing } = clicked(base, { type: "crash", bolt: "b1" });
+  expect([report.ok, history.violations, standing.effects]).toEqual([true, [], ["1 machine waits for b1"]]);
 });
 
 test("the machine of a crashed bolt is unserved until the bolt is started", () => {

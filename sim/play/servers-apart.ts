@@ -1,82 +1,24 @@
-/**
- * Finds the runs, and the servers of a run, that cannot be expected to settle by its end. The oracles of the final state
- * are off for them.
- */
+/** Finds the servers that a known limitation keeps from agreeing with the others. Their final state is not judged. */
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { Roster } from "../../src/core/roster/roster.ts";
 import type { Row } from "../../src/core/roster/row.ts";
 import { isStandalone, type RosterView } from "../../src/core/roster/view.ts";
-import { shareKey, type SimProcess } from "../world/process.ts";
-import { endOfFault } from "../scenario/bounds.ts";
-import type { ScenarioRun } from "./scenario-run.ts";
-import { limitations } from "../invariants/gen/limitations.ts";
-import { oracleNames, type Concern } from "../invariants/violation.ts";
-
-/** Faults that keep bolts apart or stopped while they last; under all others everything has to settle. */
-const blockingFaults: ReadonlySet<string> = new Set([
-  "partition",
-  "isolate",
-  "one-way",
-  "bridge",
-  "stream-cut",
-  "stream-corrupt",
-  "misdirect",
-  "disk-full",
-  "disk-read-only",
-  "disk-fsync",
-  "copy-full",
-  "pause",
-  "slow",
-]);
+import type { Checker } from "../invariants/checker.ts";
+import type { SimProcess } from "../world/process.ts";
 
 /**
- * The time that bolts need to settle after a `heal`. Scenarios for earlier releases, which judged nothing after a
- * `heal`, may leave less.
- */
-const afterHealUs = 300_000_000;
-/** The time in which what has waited for a full line takes effect. */
-const afterFullLineUs = 15_000_000;
-
-/** Whether a finding is about what has to hold under any number of disasters (docs/reference/promises.md). */
-export function survivesPileUps(oracle: string, concern: Concern | undefined): boolean {
-  return (
-    !oracleNames.has(oracle) ||
-    ["I6", "I7", "I10", "P11"].includes(oracle) ||
-    (oracle === "P3" && concern === "authority")
-  );
-}
-
-/** The reason why the final state is not judged; null when it is. */
-export function whyUnjudged({ scenario, world, checker }: ScenarioRun): string | null {
-  const faults = scenario.steps.filter((event) => "fault" in event);
-  // These faults have no `until`, so only the fault `heal` ends them.
-  const lasting = faults.filter((one) => blockingFaults.has(one.fault) && endOfFault(one) === one.at);
-  const lastHealUs = Math.max(-1, ...faults.flatMap(({ fault, at }) => (fault === "heal" ? at : [])));
-  const endless = lasting.find(({ at }) => at >= lastHealUs);
-  if (endless !== undefined) return `the fault ${endless.fault} never ends`;
-  if (lasting.length > 0 && scenario.settle < afterHealUs) return "after a heal, settle has to be at least 5m";
-  if (world.calm.linesFreeForUs() < afterFullLineUs) return "a line is still full; give it more time with settle";
-  const running = world.processes.filter((process) => process.isUp());
-  if (!shareKey(running)) return null;
-  // Two servers with one key keep overwriting each other's PROFILE, at every bolt.
-  checker.excuse("key-used-twice");
-  return limitations["key-used-twice"];
-}
-
-/**
- * The running servers that a limit keeps from agreeing with the others until an operator stops them. With a removed
+ * Of running servers that reach each other, those that stay apart until an operator stops them. With a removed
  * bolt go all that still take it for a member. Those that are no members go too, since they may wait for one of these.
  */
-export function serversApart({ world, checker }: ScenarioRun): SimProcess[] {
-  const running = world.processes.filter((process) => process.isUp());
+export function serversApart(running: readonly SimProcess[], checker: Checker): SimProcess[] {
   const members = running.filter((one) => one.outline()?.phase === "member");
   const unbelieving = members.filter((one) => isRemovedByStranger(one, members));
   const cutOff = members.filter((one) => isBeyondUnknownCut(one, members));
   const removed = [...unbelieving, ...cutOff];
   const standalone = running.filter((one) => isStandaloneAgain(one, members));
-  if (unbelieving.length > 0) checker.excuse("remover-unknown");
-  if (cutOff.length > 0) checker.excuse("cut-unknown");
-  if (standalone.length > 0) checker.excuse("restored-to-standalone");
+  if (unbelieving.length > 0) checker.excuse("remover-unknown", unbelieving);
+  if (cutOff.length > 0) checker.excuse("cut-unknown", cutOff);
+  if (standalone.length > 0) checker.excuse("restored-to-standalone", standalone);
   if (removed.length + standalone.length === 0) return [];
   const sidesWithRemoved = (server: SimProcess): boolean =>
     removed.some(({ id }) => server.bolt()?.roster.view().byId.get(id)?.standing.status === "member");

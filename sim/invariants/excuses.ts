@@ -1,0 +1,52 @@
+/** The known limitations that a run has relied on, each with the bolts and machines that it has struck. */
+import type { SimEnvoy } from "../world/envoy.ts";
+import type { SimProcess } from "../world/process.ts";
+import { limitations, type LimitationId } from "./gen/limitations.ts";
+
+/** A server, a machine, or the hostname of a machine. */
+export type Concerned = SimProcess | SimEnvoy | string;
+
+/** Notes that a promise was not kept because of a known limitation. The caller has seen that its premise holds. */
+export type Excuse = (limitation: LimitationId, concerned: readonly Concerned[]) => void;
+
+/** An entry of docs/reference/known-limitations.md, as a verdict names it. */
+export interface MetLimitation {
+  readonly id: LimitationId;
+  /** One sentence. */
+  readonly headline: string;
+  readonly bolts: readonly string[];
+  /** Hostnames. */
+  readonly machines: readonly string[];
+}
+
+export class Excuses {
+  readonly #met = new Map<LimitationId, { readonly bolts: Set<string>; readonly machines: Set<string> }>();
+
+  readonly add: Excuse = (limitation, concerned) => {
+    const met = this.#met.get(limitation) ?? { bolts: new Set(), machines: new Set() };
+    this.#met.set(limitation, met);
+    for (const one of concerned) {
+      if (typeof one === "string") met.machines.add(one);
+      else if ("hostname" in one) met.machines.add(one.hostname);
+      else met.bolts.add(one.name);
+    }
+  };
+
+  has(limitation: LimitationId): boolean {
+    return this.#met.has(limitation);
+  }
+
+  /** In the order in which the run met them. */
+  [Symbol.iterator](): Iterator<LimitationId> {
+    return this.#met.keys();
+  }
+
+  list(): MetLimitation[] {
+    return Array.from(this.#met, ([id, { bolts, machines }]) => ({
+      id,
+      headline: `${limitations[id].charAt(0).toUpperCase()}${limitations[id].slice(1)}.`,
+      bolts: [...bolts].sort(),
+      machines: [...machines].sort(),
+    }));
+  }
+}

@@ -1,0 +1,58 @@
+/** Words what a verdict has let pass or left out: known limitations, machines that wait, and an end that was not judged. */
+import { countText } from "../../src/adapters/wording/amount-text.ts";
+import type { MetLimitation } from "../invariants/excuses.ts";
+import type { Waiting } from "../play/ending.ts";
+import type { Verdict } from "../play/play.ts";
+import { fewOf } from "../world/names.ts";
+
+export type Caveats = Pick<Verdict, "limitations" | "waiting" | "sides" | "unjudged">;
+
+/** A line for each, not yet sanitized. */
+export function caveatLines({ limitations = [], waiting = [], sides, unjudged }: Caveats): string[] {
+  return [
+    ...limitations.map(limitationText),
+    ...waiting.map(waitingText),
+    ...(sides === undefined ? [] : [sidesText(sides)]),
+    ...(unjudged === undefined ? [] : [`no oracle judged the end: ${unjudged}`]),
+  ];
+}
+
+export function limitationText({ id, headline, bolts, machines }: MetLimitation): string {
+  const concerned = [bolts, machines].flatMap((names) => (names.length === 0 ? [] : fewOf(names)));
+  return `known limitation ${id}: ${headline} It concerns ${concerned.join("; ")}.`;
+}
+
+/** `2 machines wait for b3`. */
+export function waitingGist({ bolt, machines }: Waiting): string {
+  return `${countText(machines.length, "machine")} ${machines.length === 1 ? "waits" : "wait"} for ${bolt}`;
+}
+
+function waitingText(waiting: Waiting): string {
+  return `${waitingGist(waiting)}, which is ${waiting.because}: ${fewOf(waiting.machines)}`;
+}
+
+function sidesText(sides: readonly (readonly string[])[]): string {
+  const among = sides.map((side) => fewOf(side)).join(" | ");
+  const where = sides.length === 1 ? `among ${among}, which still reach each other` : `on each side: ${among}`;
+  return `a fault never ends, so the end was judged ${where}; the final audit of operators' commands was left out`;
+}
+
+/** What the line of the verdict adds to `pass`; null if the run has let nothing pass. */
+export function caveatGist({ limitations = [], waiting = [] }: Caveats): string | null {
+  const machines = waiting.reduce((sum, one) => sum + one.machines.length, 0);
+  const parts = [
+    ...(limitations.length === 0 ? [] : [countText(limitations.length, "known limitation")]),
+    ...(machines === 0 ? [] : [`${countText(machines, "machine")} waiting`]),
+  ];
+  return parts.length === 0 ? null : `with ${parts.join(" and ")}`;
+}
+
+/** A line for each limitation that any of these runs has relied on, the most frequent first. */
+export function limitationSummary(runs: readonly Caveats[]): string[] {
+  const counts = new Map<string, number>();
+  for (const { id, headline } of runs.flatMap(({ limitations = [] }) => limitations))
+    counts.set(`${id}: ${headline}`, 1 + (counts.get(`${id}: ${headline}`) ?? 0));
+  return [...counts]
+    .sort(([, a], [, b]) => b - a)
+    .map(([limitation, count]) => `${countText(count, "run")} relied on the known limitation ${limitation}`);
+}
