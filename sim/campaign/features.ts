@@ -52,7 +52,7 @@ const features: Readonly<Record<string, Test>> = {
   load: (scenario) => scenario.bolts.costs !== undefined || kinds("slow", "agent-slow")(scenario),
   membership: kinds("join", "leave", "remove"),
   noise: kinds("machines-reboot", "machines-go-off", "machines-retire", "machines-arrive", "resource-flakes"),
-  partitions: kinds("partition", "isolate", "one-way", "bridge"),
+  partitions: kinds("partition", "isolate", "one-way", "bridge", "ring"),
   restores: kinds("restore", "old-image"),
   rollouts: step(
     (event) => ("plan" in event && event.plan !== undefined) || ("staged" in event && event.staged === true),

@@ -10,9 +10,12 @@ import type { Tier } from "../fuzz/tiers.ts";
 import { junitText } from "./junit.ts";
 import { linesOf, spanText, type RunReport } from "../report/verdict-text.ts";
 import { spelled } from "../scenario/spellings.ts";
+import { limitations as limitationTitles } from "../invariants/gen/limitations.ts";
 
 const unfinishedMax = 10;
 const pairsMax = 10;
+const limitationsMax = 15;
+const titles = new Map<string, string>(Object.entries(limitationTitles));
 /** The most names in one line; JSON has all. */
 const namedMax = 30;
 
@@ -114,8 +117,11 @@ export function figuresText(figures: Figures & Pick<Summary, "limitations">): st
     .map(([id, seeds]) => [id, id === "sides-removed-each-other" ? seeds - ended.severed : seeds] as const)
     .filter(([, seeds]) => seeds > 0)
     .sort(([, a], [, b]) => b - a)
-    .map(([id, seeds]) => `${id} ${seeds}`);
-  return textOf([...lines, ...listed("known limitations, with the seeds that met them", met)]);
+    .map(([id, seeds]) => `${amount(seeds).padStart(7)}  ${titles.get(id) ?? id}${titles.has(id) ? ` (${id})` : ""}`);
+  if (met.length > 0)
+    lines.push("known limitations, with the number of seeds that relied on each:", ...met.slice(0, limitationsMax));
+  if (met.length > limitationsMax) lines.push(`         and ${met.length - limitationsMax} more, which JSON lists`);
+  return textOf(lines);
 }
 
 /** One line, or none if no scenario was counted. */
@@ -123,7 +129,7 @@ export function tierLines({ tiers, assertions }: Figures): string[] {
   const counts = tierTexts.flatMap(([tier, text]) => (tier in tiers ? `${amount(tiers[tier] ?? 0)} ${text}` : []));
   const skipped = assertions["P11 the exercise"]?.skipped ?? 0;
   const remark = skipped === 0 ? "" : `; the exercise was skipped in ${amount(skipped)}`;
-  return counts.length === 0 ? [] : [`tiers: ${counts.join(", ")}${remark}`];
+  return counts.length === 0 ? [] : [`scenarios by their faults: ${counts.join(", ")}${remark}`];
 }
 
 export function assertionsText({ assertions }: Figures): string {

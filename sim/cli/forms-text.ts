@@ -1,13 +1,17 @@
 /** The output of `vigosim faults`: every step and fault with its parameters, from the schema that editors use too. */
 import { z } from "zod";
-import { faultForms } from "../scenario/fault-forms.ts";
+import { faultForms, isEverydayFault, type Fault } from "../scenario/fault-forms.ts";
 import { dryRun } from "../scenario/steps/step.ts";
-import { stepForms } from "../scenario/steps.ts";
+import { stepForms, subjectOfStep } from "../scenario/steps.ts";
 import { spelled, spelledSchema } from "../scenario/spellings.ts";
+import { isLinkFault } from "../scenario/link-faults.ts";
+import { append } from "../../src/core/kernel/collections.ts";
 
 /** One step or fault. */
 export interface FormText {
   readonly kind: string;
+  /** The heading under which it is listed. */
+  readonly subject: string;
   readonly about: string;
   readonly fields: readonly FieldText[];
 }
@@ -25,8 +29,10 @@ export interface FieldText {
 /** Steps, then faults, in the order in which they are written down. */
 export function formTexts(): { readonly steps: readonly FormText[]; readonly faults: readonly FormText[] } {
   return {
-    steps: stepForms.map((form) => formText(spelled("step", form.shape.do.value), form)),
-    faults: faultForms.map((form) => formText(form.shape.fault.value, form)),
+    steps: stepForms.map((form) =>
+      formText(spelled("step", form.shape.do.value), subjectOfStep(form.shape.do.value), form),
+    ),
+    faults: faultForms.map((form) => formText(form.shape.fault.value, subjectOfFault(form.shape.fault.value), form)),
   };
 }
 
@@ -36,15 +42,37 @@ export const formKinds = {
 };
 
 const stepsHeading = "Steps {at: 5s, do: ..., id: a name, for expectations to ask for its answer}";
-const faultsHeading = "Faults {at: 5s, fault: ...}";
+const faultsHeading = "Faults {at: 5s, fault: ...}; most that name one bolt also take a list";
+
+function subjectOfFault(fault: Fault["fault"]): string {
+  if (isLinkFault({ fault }) || fault === "heal") return "the network";
+  if (isEverydayFault({ fault })) return "an ordinary day in a fleet or a cloud";
+  if (/^(?:agent|resource|lost)-/u.test(fault)) return "agents and their machines";
+  if (/disk|image|^copy-|^wipe$/u.test(fault)) return "disks";
+  if (fault.startsWith("clock-")) return "clocks";
+  if (/address|tls|certificate|^move$/u.test(fault)) return "addresses and certificates";
+  return /^(?:flood|clone|thief|capture|replay|noise)$/u.test(fault) ? "clones and attackers" : "processes";
+}
+
+/** In the order in which the subjects first occur. */
+function bySubject(forms: readonly FormText[]): [subject: string, forms: FormText[]][] {
+  const groups = new Map<string, FormText[]>();
+  for (const form of forms) append(groups, form.subject, form);
+  return [...groups];
+}
 
 /** The names alone. */
 export function formsOverview(): string {
+  const { steps, faults } = formTexts();
+  const names = (forms: readonly FormText[]): string =>
+    bySubject(forms)
+      .map(([subject, some]) => `  ${subject}\n${wrappedList(some.map(({ kind }) => kind)).replaceAll(/^/gmu, "  ")}`)
+      .join("\n");
   return `${stepsHeading}
-${wrappedList(formKinds.steps)}
+${names(steps)}
 
 ${faultsHeading}
-${wrappedList(formKinds.faults)}
+${names(faults)}
 
 What they do, and their parameters: vigosim faults partition publish, or vigosim faults --all
 `;
@@ -62,7 +90,10 @@ export function wrappedList(words: readonly string[]): string {
 export function formsText(chosen: readonly string[] = []): string {
   const { steps, faults } = formTexts();
   const section = (forms: readonly FormText[], ...heading: string[]): string[] => {
-    const lines = forms.filter(({ kind }) => chosen.length === 0 || chosen.includes(kind)).flatMap(linesOf);
+    const lines =
+      chosen.length === 0
+        ? bySubject(forms).flatMap(([subject, some]) => ["", `# ${subject}`, ...some.flatMap(linesOf)])
+        : forms.filter(({ kind }) => chosen.includes(kind)).flatMap(linesOf);
     return lines.length === 0 ? [] : [...heading, ...lines, ""];
   };
   return [
@@ -94,7 +125,7 @@ interface JsonSchema {
 /** All forms have these, and the headings show them. */
 const shared: ReadonlySet<string> = new Set(["at", "id", "dry_run", "do", "fault"]);
 
-function formText(kind: string, form: z.ZodType): FormText {
+function formText(kind: string, subject: string, form: z.ZodType): FormText {
   const schema: JsonSchema = spelledSchema(z.toJSONSchema(form, { io: "input" }));
   const required = new Set(schema.required);
   const fields = Object.entries(schema.properties ?? {})
@@ -104,5 +135,5 @@ function formText(kind: string, form: z.ZodType): FormText {
       const preset = typeof field.default === "string" ? field.default : JSON.stringify(field.default);
       return { name, isOptional: !required.has(name), about: field.description ?? "", words, preset };
     });
-  return { kind, about: schema.description ?? "", fields };
+  return { kind, subject, about: schema.description ?? "", fields };
 }

@@ -43,7 +43,11 @@ export function junitOfRuns(runs: readonly RunReport[]): string {
   const casesByScenario = new Map<string, JunitCase[]>();
   for (const run of runs) {
     const { scenario, file, seed, on, wall_ms, violations } = run;
-    const failures = violations.map((one) => ({ type: one.oracle, message: violationText(one) }));
+    const failures = violations.map((one) => ({
+      type: one.oracle,
+      message: violationText(one),
+      ...(one.expected !== undefined && { text: `expected: ${one.expected}` }),
+    }));
     const name = `seed ${seed}${on === undefined ? "" : ` on ${on}`}`;
     const properties = (run.limitations ?? []).map((one) => ["known-limitation", limitationText(one)] as const);
     const output = [...caveatLines(run), ...warningLines(run)];

@@ -6,11 +6,11 @@ import { writePieces } from "../host/out-file.ts";
 /** Lines written at once. */
 const pieceLines = 10_000;
 
-/** In each line, `of` is the event that contains or caused this one. `bolt` and `peer` are null where there is none. */
+/** In each line, `of` is the event that contains or caused this one. `bolt`, `peer` and `message` are null where there is none. */
 export function* traceLines({ records, run }: Pick<Verdict, "records" | "run">): Generator<string> {
   const nameOf = (index: number): string | null =>
     run.world.processes[index]?.name ?? run.world.conditions.sites.get(index) ?? null;
-  for (const { timeUs, sequence, parent, kind, bolt, peer, operandA } of records) {
+  for (const { timeUs, sequence, parent, kind, bolt, peer, operandA, message = null } of records) {
     const line = {
       at_ms: timeUs / 1_000,
       event: sequence,
@@ -19,6 +19,7 @@ export function* traceLines({ records, run }: Pick<Verdict, "records" | "run">):
       bolt: nameOf(bolt),
       peer: nameOf(peer),
       operand: operandA,
+      message,
     };
     yield `${JSON.stringify(line)}\n`;
   }

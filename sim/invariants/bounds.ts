@@ -19,11 +19,13 @@ const entriesMax = 65_536;
 export function loadFindings(bolt: Bolt): Finding[] {
   const load = bolt.load();
   const found: Finding[] = [];
-  if (load.tickets > ticketsMax) found.push(["I9", `${load.tickets} tickets under way`]);
-  if (load.calls > callsMax) found.push(["I9", `${load.calls} calls under way`]);
-  if (load.open > openMax) found.push(["I9", `${load.open} requests unanswered`]);
+  if (load.tickets > ticketsMax)
+    found.push(["I9", `${load.tickets} disk operations are under way, and ${ticketsMax} are allowed`]);
+  if (load.calls > callsMax) found.push(["I9", `${load.calls} calls are under way, and ${callsMax} are allowed`]);
+  if (load.open > openMax) found.push(["I9", `${load.open} requests are unanswered, and ${openMax} are allowed`]);
   const waiting = bolt.roster.waitingCount();
-  if (waiting > rowsWaitingMax) found.push(["I9", `${waiting} rows wait`]);
+  if (waiting > rowsWaitingMax)
+    found.push(["I9", `${waiting} rows wait for earlier ones, and ${rowsWaitingMax} are allowed`]);
   return found;
 }
 

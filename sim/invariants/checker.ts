@@ -231,7 +231,7 @@ export class Checker {
     const world = required(this.#world, "the checker is not attached to a world");
     this.check();
     for (const side of sides) for (const process of side.servers) this.#checkAcknowledged(process, side);
-    for (const what of pending) this.fail("I12", "", `${what} never ended`);
+    for (const what of pending) this.fail("I12", "", `${what} was never answered`);
     const mayLack = (holder: SimProcess, author: SimProcess): boolean => {
       const isSevered = areSevered(holder, author);
       if (isSevered) this.excuse("sides-removed-each-other", [holder, author]);

@@ -38,7 +38,7 @@ export class Fleets {
       const root = own.tree.root();
       const before = this.#current.get(process);
       if (before?.root !== root) this.#current.set(process, { root, sinceUs: nowUs });
-      found.push(...this.#compare(process.id, own.version, root, "tells"));
+      found.push(...this.#compare(process.id, own.version, root, "announces"));
     }
     for (const { id } of bolt.roster.view().members) {
       // A bolt's copy of its own fleet has no version.
@@ -80,7 +80,12 @@ export class Fleets {
     const before = this.#roots.get(name);
     if (before === undefined) this.#roots.set(name, root);
     if (before === undefined || before === root) return [];
-    return [["I13", `${does} another fleet of ${author} at ${at.incarnation}.${at.version}`]];
+    return [
+      [
+        "I13",
+        `${does} a list of the machines of ${author} that differs from another with its version; ${at.incarnation}.${at.version}`,
+      ],
+    ];
   }
 }
 

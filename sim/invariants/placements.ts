@@ -60,7 +60,7 @@ export class Placements {
     const highest = this.#highest.get(envoy);
     this.#highest.set(envoy, held);
     const fell = highest !== undefined && comparePlacements(held, highest) < 0;
-    return fell ? [["I5", `the placement of ${envoy.hostname} fell`]] : [];
+    return fell ? [["I5", `${envoy.hostname} has stored an earlier placement than it had`]] : [];
   }
 
   /** Whether this check-in repeats the last one, with the same bolt, placement and disk, and so needs no check. */
@@ -159,7 +159,7 @@ export class Placements {
       if (by.length !== 1) return [["I1", `${envoy.hostname} is served by ${names === "" ? "nobody" : names}`]];
       const genesis = by[0]?.bolt()?.roster.view().genesis;
       if (genesis !== envoy.saved.receipt.message.genesis) {
-        return [["I1", `${envoy.hostname} has another spanner in mind than ${names}`]];
+        return [["I1", `${envoy.hostname} is enrolled in another spanner than ${names}, which serves it`]];
       }
       const dueUs = servedWithin * (envoy.interval ?? Infinity);
       const sinceUs = envoy.servedMs === null ? Infinity : nowUs - envoy.servedMs * 1_000;

@@ -50,10 +50,10 @@ export class Resting {
         nowUs,
         effects.some(({ type }) => type === "beacon"),
       ),
-      this.#offBeat(by, "comparison of rosters", by.config.tier2Us, nowUs, effects.some(isAudit)),
+      this.#offBeat(by, "exchange of rosters", by.config.tier2Us, nowUs, effects.some(isAudit)),
       ...effects.map((effect) => this.#needless(by, effect, world)),
     ];
-    for (const text of texts) if (text !== null) this.#suspected.push([by, ["I19", `at rest it ${text}`]]);
+    for (const text of texts) if (text !== null) this.#suspected.push([by, ["I19", text]]);
   }
 
   /** The findings since the last check; null if the spanner is not at rest. */
@@ -96,7 +96,7 @@ export class Resting {
     const isEarly = isDone && last.isSeen && gapUs < (1 - jitter) * everyUs - slackUs;
     beats.set(what, isDone || isLate ? { atUs: nowUs, isSeen: isDone } : last);
     if (!isLate && !isEarly) return null;
-    return `is too ${isLate ? "late" : "early"} with a ${what}; ${(gapUs / 1e6).toFixed(1)} s have passed, and the interval is ${everyUs / 1e6} s`;
+    return `${isLate ? "has not begun" : "repeats"} its periodic ${what} ${isLate ? "in time" : "too soon"}, although no fault is in force; it is due every ${everyUs / 1e6} s, and ${(gapUs / 1e6).toFixed(1)} s have passed`;
   }
 
   #needless(by: SimProcess, effect: Effect, world: SimWorld): string | null {
@@ -116,11 +116,11 @@ export class Resting {
     // The state of a disk can change by itself.
     if (effect.type === "tell" && effect.message.type === "hearing" && effect.message.disk !== undefined) return null;
     if (effect.type === "multicast" || (effect.type === "tell" && this.#members.some(({ id }) => id === effect.to)))
-      return `sends a needless message ${effect.message.type}`;
+      return `sends the message ${effect.message.type}, although nothing has changed`;
     if (effect.type !== "call") return null;
     const { type } = effect.request;
     const isNeedless = type === "newest-beacon" || type === "fetch" || type === "offer";
-    return isNeedless ? `makes a needless request ${type}` : null;
+    return isNeedless ? `makes the request ${type}, although nothing has changed` : null;
   }
 }
 

@@ -32,12 +32,12 @@ export function memberFindings(roster: Roster): Finding[] {
       const author = view.byId.get(message.origin);
       const isElder = author === undefined ? message.origin === view.recoveryKey : author.order < member.order;
       if (isElder && view.counts(message.id)) {
-        found.push(["I4", `${member.name} is a member against ${message.id}`]);
+        found.push(["I4", `${member.name} is a member in spite of ${message.id}`]);
       }
     }
     const leave = roster.ofAuthor(member.id).find(({ message }) => message.body.kind === "leave");
     if (leave !== undefined && view.counts(leave.message.id))
-      found.push(["I4", `${member.name} is a member that left`]);
+      found.push(["I4", `${member.name} is a member, although it has left`]);
   }
   return found;
 }

@@ -1,3 +1,6 @@
+/** Violations of oracles and expectations, and their texts. */
+import { oracleTable } from "./oracle-table.ts";
+
 /** A violated oracle or expectation. */
 export interface Violation {
   /** `I1` to `I24`, `P1` to `P11`, `R1` to `R6`, `O1` to `O10`, `bug`, `expect`, `strict`, `limitation` or `differs`. */
@@ -13,60 +16,13 @@ export interface Violation {
 
 /** The oracles in words. docs/reference/simulator.md lists the same. */
 export const oracleNames: ReadonlyMap<string, string> = new Map(
-  Object.entries({
-    I1: "one-owner",
-    I2: "orders-kept",
-    I3: "invite-admits-once",
-    I4: "departed-stay-out",
-    I5: "numbers-rise",
-    I6: "equal-digests",
-    I7: "equal-routing",
-    I8: "counted-once",
-    I9: "bounded-queues",
-    I10: "no-secret-shown",
-    I11: "honest-freshness",
-    I12: "rosters-converge",
-    I13: "fleets-converge",
-    I14: "faithful-copy",
-    I15: "synced-writes-kept",
-    I16: "safe-takeover",
-    I17: "policies-converge",
-    I18: "rollback-pushed",
-    I19: "rows-spread",
-    I20: "exact-replay",
-    I21: "fleet-recovered",
-    I22: "overload-ends",
-    I23: "leaver-falls-silent",
-    I24: "work-ends",
-    P1: "refusals-change-nothing",
-    P2: "orders-take-effect",
-    P3: "policy-applied",
-    P4: "true-status",
-    P5: "complete-lists",
-    P6: "admission-limits",
-    P7: "drained-means-empty",
-    P8: "oldest-claim-wins",
-    P9: "complete-journal",
-    P10: "true-checks",
-    P11: "works-after-repair",
-    R1: "waves-contain-harm",
-    R2: "rollout-advances",
-    R3: "no-false-halt",
-    R4: "no-going-back",
-    R5: "no-unasked-waves",
-    R6: "good-version-arrives",
-    O1: "harm-is-told",
-    O2: "groups-grow",
-    O3: "license-holds",
-    O4: "witnesses-count",
-    O5: "harm-halts",
-    O6: "new-machines-fall-back",
-    O7: "new-machines-get-a-policy",
-    O8: "served-beside-outages",
-    O9: "served-after-takeover",
-    O10: "served-through-changes",
-  }),
+  Object.entries(oracleTable).map(([id, [name]]) => [id, name]),
 );
+
+/** What an oracle expects; undefined for one whose id is a word, whose violations say that themselves. */
+export function expectedBy(oracle: string): string | undefined {
+  return oracleNames.has(oracle) ? oracleTable[oracle]?.[1] : undefined;
+}
 
 /** An oracle for people: `I8 counted-once`. One whose id is a word, such as `expect`, needs no more. */
 export function oracleText(oracle: string): string {

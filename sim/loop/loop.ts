@@ -24,6 +24,8 @@ export class Loop {
   #isHandling = false;
   /** The number of the event that was scheduled last when the time last moved on. */
   #sequenceAtMoment = 0;
+  /** The index of the current event's record in the trace. */
+  #record = 0;
 
   constructor(handle: EventHandler, keepRecords: number) {
     this.#handle = handle;
@@ -41,6 +43,11 @@ export class Loop {
     this.trace.add(this.nowUs, this.#current, this.#current, kind, bolt, peer, operand, 0);
   }
 
+  /** Names in the trace the message that the current event delivers. */
+  traceArrival(message: string): void {
+    if (this.#isHandling) this.trace.nameMessage(message, this.#record);
+  }
+
   /**
    * Handles the next event; false when none is left or the next lies after `untilUs`. Throws when the events of one
    * moment never end, which on a real machine is a program that spins.
@@ -53,6 +60,7 @@ export class Loop {
       throw new Error("The simulated time stands still: something is due again and again at one moment.");
     this.nowUs = queue.timeUs;
     this.#current = queue.sequence;
+    this.#record = this.trace.count();
     this.trace.add(queue.timeUs, queue.sequence, queue.parent, queue.kind, queue.bolt, queue.peer, 0, 0);
     this.#isHandling = true;
     this.probe?.beforeEvent(queue);

@@ -18,6 +18,8 @@ export interface TraceRecord {
   readonly peer: number;
   readonly operandA: number;
   readonly operandB: number;
+  /** The type of the message that it sends or delivers, which is no part of the fingerprint. */
+  readonly message?: string;
 }
 
 /** Hashes every event and, when asked, keeps the newest records. */
@@ -27,6 +29,8 @@ export class Trace {
   #count = 0;
   readonly #keepMax: number;
   #records: Int32Array;
+  /** By the place of their records. */
+  readonly #messages = new Map<number, string>();
   readonly #checkpoints: string[] = [];
   readonly #checkpointsUs: number[] = [];
 
@@ -58,6 +62,15 @@ export class Trace {
     if (this.#keepMax > 0) this.#keep(timeLow, timeHigh, sequence, parent, kind, bolt, peer, operandA, operandB);
     this.#count++;
     if (this.#count % checkpointEvery === 0) this.#checkpoint(timeUs);
+  }
+
+  keepsRecords(): boolean {
+    return this.#keepMax > 0;
+  }
+
+  /** Names the message of a record that is kept: the last one, unless `index` counts to another. */
+  nameMessage(message: string, index = this.#count - 1): void {
+    if (index >= this.#count - this.#keepMax) this.#messages.set(index % this.#keepMax, message);
   }
 
   /** The number of records at the first checkpoint after a moment; the number of all records if there is none. */
@@ -99,6 +112,7 @@ export class Trace {
   #keep(...words: [number, number, number, number, number, number, number, number, number]): void {
     const [timeLow, timeHigh, sequence, parent, kind, bolt, peer, operandA, operandB] = words;
     const at = (this.#count % this.#keepMax) * wordsPerRecord;
+    this.#messages.delete(this.#count % this.#keepMax);
     if (at + wordsPerRecord > this.#records.length) this.#widen();
     this.#records.set([timeLow, timeHigh, sequence, parent, kind | (bolt << 8), peer, operandA, operandB], at);
   }
@@ -111,6 +125,7 @@ export class Trace {
 
   #read(index: number): TraceRecord {
     const at = (index % this.#keepMax) * wordsPerRecord;
+    const message = this.#messages.get(index % this.#keepMax);
     const word = (offset: number): number => this.#records[at + offset] ?? 0;
     return {
       timeUs: (word(0) >>> 0) + word(1) * 0x100000000,
@@ -121,6 +136,7 @@ export class Trace {
       peer: word(5),
       operandA: word(6),
       operandB: word(7),
+      ...(message !== undefined && { message }),
     };
   }
 }

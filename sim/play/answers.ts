@@ -80,7 +80,11 @@ function reportDifferences(run: ScenarioRun, answers: readonly Given[]): string 
     return digest === first.digest;
   });
   for (const { process } of odd) {
-    run.checker.fail("I13", process.name, `answers otherwise than ${first.process.name} at one vector`);
+    run.checker.fail(
+      "I13",
+      process.name,
+      `lists other machines than ${first.process.name} for the same versions of all fleets`,
+    );
   }
   return odd.length === 0 ? "equal" : "differ";
 }

@@ -19,6 +19,7 @@ const deeds: Readonly<Record<Fault["fault"], `${string} # ${string}` | null>> = 
   isolate: "blocked # message(s)",
   "one-way": "blocked # message(s)",
   bridge: "blocked # message(s)",
+  ring: "blocked # message(s)",
   flapping: "blocked # message(s)",
   swizzle: "blocked # message(s)",
   "multicast-cut": "dropped # datagram(s)",

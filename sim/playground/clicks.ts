@@ -19,7 +19,7 @@ const gridUs = 100_000;
 /** Short enough to be watched. */
 const plan = { waves: [{ canaries: 1 }, { share: "50%" }, "rest"], bake: "5s" };
 /** The faults that cut the same links all the time, so that a part of them can go on. */
-const steadyCuts: readonly unknown[] = ["partition", "isolate", "bridge", "one-way"];
+const steadyCuts: readonly unknown[] = ["partition", "isolate", "bridge", "ring", "one-way"];
 
 /** A scenario, its run, and the moment of the new steps. */
 interface Edit {

@@ -55,6 +55,8 @@ function adapt(release: EarlierName, script: Script): EarlierRelease {
   // The checks of releases up to 0.4.0 ask for no preview.
   if (!("previewOfPresent" in script.Bolt.prototype))
     Object.assign(script.Bolt.prototype, { previewOfPresent: () => undefined });
+  // A report shows no open work of a release before 0.6.0.
+  Object.assign(script.Bolt.prototype, { waits: () => ({ operations: [], exchanges: new Map() }) });
   const build: EarlierRelease["build"] = {
     release,
     isOldest: release === oldestRelease,

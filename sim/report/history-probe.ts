@@ -32,6 +32,7 @@ import { FleetLog } from "./fleet-log.ts";
 import { endOf } from "../scenario/bounds.ts";
 import { namerOf } from "../world/names.ts";
 import { sitesOf } from "../scenario/sites.ts";
+import { waitsAt } from "./waits.ts";
 
 /** The part of a run that is recorded, counted in records of its trace. */
 export interface Stretch {
@@ -40,6 +41,8 @@ export interface Stretch {
 }
 
 const phrasesMax = 16;
+/** Writes and calls normally end well within this time. */
+const stuckUs = 2_000_000;
 
 export class HistoryProbe implements Probe {
   readonly network: MessageLog;
@@ -171,12 +174,13 @@ export class HistoryProbe implements Probe {
     if (this.#wording.hasLeftOutRows) limits.push(`Only the first ${rowTopicsMax} rows are followed.`);
     if (this.#run.world.envoys.length > pictureLimits.machines)
       limits.push(`The picture shows only the first ${pictureLimits.machines} machines.`);
-    return {
+    const history = {
       bolts: this.#run.world.processes.map(({ name }) => name),
       fromUs,
       untilUs,
       limits,
-      suspect: this.#suspect(violations),
+      focus: this.#focus(violations),
+      suspect: 0,
       texts: this.#wording.texts,
       topics: this.#wording.topics,
       events: this.#events,
@@ -192,7 +196,8 @@ export class HistoryProbe implements Probe {
       violations: violations.map(({ atUs, oracle, bolt, text }) => {
         return { atUs, text: sanitizeForTerminal(violationText({ oracle, bolt, text })) };
       }),
-    };
+    } satisfies History;
+    return { ...history, suspect: this.#suspect(violations, history) };
   }
 
   #story(): History["story"] {
@@ -208,13 +213,32 @@ export class HistoryProbe implements Probe {
     return [...ends, ...logged].sort((a, b) => a.atUs - b.atUs);
   }
 
-  /** The event at which the report opens; see `History.suspect`. */
-  #suspect([first]: Verdict["violations"]): number {
+  /** The violation's own bolt, else the first that its text names, else that of the first machine which it names. */
+  #focus([first]: Verdict["violations"]): History["focus"] {
+    const { world, envoys } = this.#run;
+    const words = first === undefined ? [] : [first.bolt, ...(first.text.match(/[\w-]+(?:\.[\w-]+)*/gu) ?? [])];
+    const names = [...new Set(words)].filter((word) => this.#run.find(word) !== undefined || envoys.has(word));
+    const owners = names.flatMap((name) => envoys.get(name)?.placement()?.owner ?? []);
+    const [bolt] = [
+      ...names.flatMap((name) => this.#run.find(name) ?? []),
+      ...owners.flatMap((id) => world.byId(id) ?? []),
+    ];
+    return { bolt: bolt?.index ?? nobody, names };
+  }
+
+  /**
+   * The event that began the longest wait of the violation's bolt, if that has lasted. Else the event of the violation,
+   * the last refusal before it, or the last event at that bolt.
+   */
+  #suspect([first]: Verdict["violations"], history: History): number {
     if (first === undefined) return 0;
+    const { bolt } = history.focus;
+    const stuck = waitsAt(history, bolt, first.atUs).find(({ sinceUs }) => first.atUs - sinceUs > stuckUs);
+    if (stuck !== undefined) return stuck.event;
     if (first.event !== 0 && first.bolt !== "") return first.event;
-    return (
-      this.#run.eventLog.entries().findLast(({ type, atUs }) => type === "refusal" && atUs <= first.atUs)?.event ?? 0
-    );
+    const refusal = this.#run.eventLog.entries().findLast(({ type, atUs }) => type === "refusal" && atUs <= first.atUs);
+    const last = this.#events.findLast(([atUs, , , lane]) => lane === bolt && bolt >= 0 && atUs <= first.atUs);
+    return refusal?.event ?? last?.[1] ?? 0;
   }
 
   /** The text of an event that was no input of any bolt. */

@@ -27,7 +27,9 @@ export interface History {
   readonly states: readonly BoltHistory[];
   /** The outcomes of each agent's requests, by hostname. */
   readonly agents: readonly (readonly [hostname: string, outcomes: readonly AgentChange[]])[];
-  /** The event of the first violation, else of the last refusal before it, else 0. */
+  /** Whom the first violation is about: a bolt or -1, and the names of all bolts and machines that it mentions. */
+  readonly focus: { readonly bolt: number; readonly names: readonly string[] };
+  /** The event whose causes are shown first, or 0. */
   readonly suspect: number;
   readonly violations: readonly { readonly atUs: number; readonly text: string }[];
 }

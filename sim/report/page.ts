@@ -14,7 +14,7 @@ import type { MachineEntry, MachineHistory } from "./machine-log.ts";
 import { Markup, markup } from "./markup.ts";
 import { preciseText, spaceTime } from "./space-time.ts";
 import type { CauseChain, RunTimeline } from "./timeline.ts";
-import { oracleText } from "../invariants/violation.ts";
+import { expectedBy, oracleText } from "../invariants/violation.ts";
 import { readAssets, singleFilePage, type Assets } from "./single-file.ts";
 import { caveatLines } from "./caveats.ts";
 
@@ -107,11 +107,14 @@ ${logTable(story)}
 }
 
 function violationOf({ oracle, bolt, atUs, text }: Omit<CauseChain["violation"], "event">): Markup {
-  return markup`<p><strong>${oracleText(oracle)}</strong> at ${preciseText(atUs)}${bolt === "" ? "" : ` on ${bolt}`}: ${text}</p>`;
+  const expected = expectedBy(oracle);
+  return markup`<p><strong>${oracleText(oracle)}</strong> at ${preciseText(atUs)}${bolt === "" ? "" : ` on ${bolt}`}: ${text}</p>
+${expected === undefined ? "" : markup`<p class="quiet">Expected: ${expected}.</p>`}`;
 }
 
 function runSection(run: RunReport, timeline: RunTimeline, mode: RunMode, isUnsaved: boolean): Markup {
   const faults = (run.faults ?? []).map(({ text }) => markup`<li>${text}</li>`);
+  const waits = (timeline.waits ?? []).map((text) => markup`<li>${text}</li>`);
   const stretch = timeline.isWhole
     ? "the whole run"
     : `from ${preciseText(timeline.fromUs)} to ${preciseText(timeline.untilUs)} of ${spanText(run.simulated_ms)}`;
@@ -120,6 +123,7 @@ function runSection(run: RunReport, timeline: RunTimeline, mode: RunMode, isUnsa
 <p><code>${repeatCommand(run, mode)}</code></p>
 ${timeline.source === undefined ? "" : scenarioOf(timeline.source, isUnsaved ? run.file : null)}
 ${timeline.chains.map(chainOf)}
+${waits.length === 0 ? "" : markup`<h3>Open work at the first violation</h3><ul>${waits}</ul>`}
 <div data-history="${new Markup([timeline.history ?? ""], [])}">
 <p>Where scripts may run, this part also shows states, causes and lost messages.</p>
 <h3>Messages, ${stretch}</h3>

@@ -9,6 +9,7 @@ import type { History } from "./history.ts";
 import { MachineLog, type MachineHistory } from "./machine-log.ts";
 import { timelineOf, type RunTimeline } from "./timeline.ts";
 import { hasSecrets } from "../../src/core/policy/codec.ts";
+import { waitsAt } from "./waits.ts";
 
 /** The largest number of trace records that a run keeps. */
 export const tracedMax = 4_000_000;
@@ -32,6 +33,7 @@ export function replayedTimeline(scenario: Scenario, options: PlayOptions, first
   return {
     ...timelineOf(scenario, verdict),
     machines,
+    waits: waitsAt(history, history.focus.bolt, history.violations[0]?.atUs ?? 0).map(({ text }) => text),
     source,
     history: gzipSync(JSON.stringify(history)).toString("base64"),
   };

@@ -12,6 +12,7 @@ import type { SimWorld } from "../world/world.ts";
 import type { FaultLanes } from "./fault-lanes.ts";
 import { acceptField, type BoltHistory, type Changes } from "./history.ts";
 import type { Wording } from "./wording.ts";
+import { isWaitField, waitFields } from "./waits.ts";
 
 /** Ages are whole milliseconds, so the moment of one heartbeat seems to move by this much. */
 const roundingUs = 1_000;
@@ -70,7 +71,9 @@ export class StateLog {
     this.#staleAtUs[process.index] = Infinity;
     if (bolt === null) return;
     const status = bolt.view(process.clock.monotonic(atUs));
-    for (const [name, text] of Object.entries(fieldsOf(status, bolt, process))) this.#setText(state.fields, name, text);
+    const fields = { ...fieldsOf(status, bolt, process), ...waitFields(bolt, this.#world) };
+    for (const name of Object.keys(state.fields).filter(isWaitField)) fields[name] ??= "";
+    for (const [name, text] of Object.entries(fields)) this.#setText(state.fields, name, text);
     this.#samplePeers(process.index, state, status);
     this.#setText({ digests: state.digests }, "digests", status.phase === "member" ? (status.digest ?? "") : "");
     if (this.#digests[process.index] === status.digest) return;

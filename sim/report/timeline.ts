@@ -62,6 +62,8 @@ export interface CauseChain {
 }
 
 export interface RunTimeline {
+  /** What the bolt of the first violation was waiting for then. */
+  readonly waits?: readonly string[];
   /** Names of the lanes. */
   readonly bolts: readonly string[];
   readonly fromUs: number;

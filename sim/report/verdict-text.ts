@@ -2,7 +2,7 @@
 import { sanitizeForTerminal, quoted } from "../../src/core/kernel/text.ts";
 import type { LoadFigures } from "../scenario/load-watch.ts";
 import type { Verdict } from "../play/play.ts";
-import { oracleNames, violationText } from "../invariants/violation.ts";
+import { expectedBy, oracleNames, violationText } from "../invariants/violation.ts";
 import type { Convergence } from "../play/convergence.ts";
 import type { Figures } from "../figures/figures.ts";
 import { countText } from "../../src/adapters/wording/amount-text.ts";
@@ -44,6 +44,8 @@ export interface RunReport extends Caveats {
     readonly oracle: string;
     /** The oracle in words, such as `counted-once`; left out if its id is a word. */
     readonly oracle_name?: string;
+    /** What the oracle expects, while `text` says what happened; left out like its name. */
+    readonly expected?: string;
     readonly at_ms: number;
     readonly bolt: string;
     readonly text: string;
@@ -92,7 +94,9 @@ export function reportOf(
     ok: verdict.ok,
     violations: verdict.violations.map(({ oracle, atUs, bolt, text }) => {
       const name = oracleNames.get(oracle);
-      return { oracle, ...(name !== undefined && { oracle_name: name }), at_ms: atUs / 1_000, bolt, text };
+      const expected = expectedBy(oracle);
+      const words = name !== undefined && expected !== undefined && { oracle_name: name, expected };
+      return { oracle, ...words, at_ms: atUs / 1_000, bolt, text };
     }),
     refusals: refusals.slice(0, refusalsMax).map(({ atUs, bolt, text }) => ({ at_ms: atUs / 1_000, bolt, text })),
     refusals_total: refusals.length,
@@ -175,7 +179,11 @@ export function delayText(ms: number): string {
 
 /** A line for each violation and refusal, not yet sanitized. */
 export function findingLines(run: RunReport): string[] {
-  const violations = run.violations.map((one) => `      ${violationText(one, spanText(one.at_ms))}`);
+  const violations = run.violations.flatMap((one, at, all) => {
+    const isFirst = all.findIndex(({ oracle }) => oracle === one.oracle) === at;
+    const expected = isFirst && one.expected !== undefined ? [`        expected: ${one.expected}`] : [];
+    return [`      ${violationText(one, spanText(one.at_ms))}`, ...expected];
+  });
   const refusals = run.refusals.map(({ at_ms, bolt, text }) => {
     const when = bolt === "" ? `until ${spanText(at_ms)}` : `at ${spanText(at_ms)} on ${bolt}`;
     return `      refused ${when}: ${spelledOutcome(text)}`;

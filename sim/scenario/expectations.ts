@@ -18,6 +18,8 @@ interface TrackedExpectation {
   readonly text: string;
   wasFalse: boolean;
   wasTrue: boolean;
+  /** The bolt whose view a `never` is about, as long as it has been down at every check. */
+  downBolt: string | null;
   /** Whether a `within` has yet to be seen false after the first fault began, or has reached its deadline without that. */
   upset: "awaited" | "missed" | null;
 }
@@ -54,6 +56,7 @@ export class Expectations {
           text: mask(textOf(expectation) + periodText(expectation)),
           wasFalse: wasFalse && isAwaited(expectation),
           wasTrue: false,
+          downBolt: "never" in expectation ? viewerOf(expectation.never) : null,
           upset: "within" in expectation ? "awaited" : null,
         };
       });
@@ -67,6 +70,9 @@ export class Expectations {
       const awaitsUpset = tracked.upset === "awaited" && this.#run.hasHadFault?.() === true;
       if ((isSettled(tracked) && !awaitsUpset) || nowUs < from || nowUs > until) continue;
       const isTrue = holds(this.#run, state);
+      const { downBolt } = tracked;
+      if (downBolt !== null && this.#run.bolts().some((bolt) => bolt.name === downBolt && bolt.isUp()))
+        tracked.downBolt = null;
       if (isTrue) tracked.wasTrue = true;
       else tracked.wasFalse = true;
       if (awaitsUpset && !isTrue) tracked.upset = null;
@@ -97,11 +103,15 @@ export class Expectations {
     for (const breach of this.#bounds.flatMap((bound) => breachOf(bound, figures) ?? [])) this.#fail(breach);
   }
 
-  /** The states that were awaited after the heal, and had nothing to recover from. */
+  /** The states that were awaited after the heal, and had nothing to recover from, and those that could not come about. */
   warnings(): string[] {
-    return this.#tracked
+    const unseen = this.#tracked.flatMap(({ downBolt, text }) =>
+      downBolt === null ? [] : `${downBolt} was down at every check, so this could never come about: ${text}`,
+    );
+    const untroubled = this.#tracked
       .filter(({ upset, wasFalse }) => upset === "missed" && wasFalse)
       .map(({ text }) => `a state awaited after the heal was never false since the first fault: ${text}`);
+    return [...untroubled, ...unseen];
   }
 
   /** Whether the run could end now with all `sometimes`, `finally` and `within` expectations met. */
@@ -125,6 +135,12 @@ export class Expectations {
       return { atUs, isMet, judge };
     });
   }
+}
+
+/** The bolt that has to run for the state to be true, if there is one. */
+function viewerOf(state: State): string | null {
+  if ("on" in state) return state.on ?? null;
+  return "bolt" in state && "is" in state ? state.bolt : null;
 }
 
 /** Whether the state has to hold at the end of the run. */

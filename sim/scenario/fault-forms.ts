@@ -211,6 +211,19 @@ export const faultForms = [
     groups,
     by: name("The bridge."),
   }),
+  form(
+    "ring",
+    untilHeal,
+    "Each of these bolts reaches only its two neighbors among them; the last is next to the first.",
+    {
+      until,
+      bolts: z
+        .array(name("a bolt"))
+        .min(4, "In a ring of fewer than four bolts, all are neighbors.")
+        .max(100)
+        .describe("The bolts, in their order."),
+    },
+  ),
   form("flapping", repeating(ofServer), "A partition that comes and goes.", {
     until: ends,
     groups,
@@ -450,7 +463,7 @@ export type EverydayFault = z.infer<(typeof everydayForms)[number]>;
 /** A fault that says itself when and whom it strikes. */
 export type PlainFault = Exclude<Fault, EverydayFault>;
 
-export function isEverydayFault(fault: Fault): fault is EverydayFault {
+export function isEverydayFault(fault: Pick<Fault, "fault">): fault is EverydayFault {
   return everydayForms.some(({ shape }) => shape.fault.value === fault.fault);
 }
 

@@ -15,6 +15,7 @@ import { stepSchema } from "./steps.ts";
 import { name, names, signedSpan, span, syncMode } from "./fields.ts";
 import { schemaWithBothSpellings } from "./spellings.ts";
 import { keepLimits } from "../../src/core/protocol/kept-versions.ts";
+import { schemaWithBoltLists } from "./bolt-lists.ts";
 
 const release = releaseField.optional().describe("The release that it begins with; the current build unless given.");
 
@@ -156,7 +157,7 @@ export type Scenario = z.infer<typeof scenarioSchema> & { readonly folders?: Fol
 /** For editors: `docs/schemas/scenario.schema.json` is written from it. */
 export function scenarioJsonSchema(): object {
   return {
-    ...schemaWithBothSpellings(z.toJSONSchema(scenarioSchema, { io: "input" })),
+    ...schemaWithBoltLists(schemaWithBothSpellings(z.toJSONSchema(scenarioSchema, { io: "input" }))),
     title: "A scenario of Vigo Spanner",
   };
 }

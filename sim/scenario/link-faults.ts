@@ -20,6 +20,7 @@ const kinds = [
   "isolate",
   "one-way",
   "bridge",
+  "ring",
   "flapping",
   "swizzle",
   "multicast-cut",
@@ -40,7 +41,7 @@ type Ends = Partial<Record<"from" | "to", readonly string[] | undefined>>;
 
 const cutAll: LinkRule["effect"] = { type: "cut", carries: "all" };
 
-export function isLinkFault(fault: Fault): fault is LinkFault {
+export function isLinkFault(fault: Pick<Fault, "fault">): fault is LinkFault {
   return kinds.some((kind) => kind === fault.fault);
 }
 
@@ -69,6 +70,8 @@ function networkRules(links: Links, fault: Exclude<LinkFault, { fault: "flapping
         links,
         fault.groups.map((group) => group.filter((name) => name !== fault.by)),
       );
+    case "ring":
+      return ring(fault.bolts.map(links.indexOf));
     case "multicast-cut":
       return onLinks(fault, { type: "cut", carries: "multicast" });
     case "stream-cut":
@@ -101,6 +104,14 @@ function networkRules(links: Links, fault: Exclude<LinkFault, { fault: "flapping
 function partition(links: Links, groups: readonly (readonly string[])[]): LinkRule[] {
   const sets = groups.map((group) => new Set(group.map(links.indexOf)));
   return betweenAll(sets, cutAll);
+}
+
+/** Rules that cut each bolt from all of these but its neighbors. */
+function ring(bolts: readonly number[]): LinkRule[] {
+  return bolts.map((bolt, at) => {
+    const near = [bolts.at(at - 1), bolt, bolts[(at + 1) % bolts.length]];
+    return { from: new Set([bolt]), to: new Set(bolts.filter((other) => !near.includes(other))), effect: cutAll };
+  });
 }
 
 /** Rules that cut these bolts off from all bolts, both ways. */

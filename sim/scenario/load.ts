@@ -26,6 +26,7 @@ import { unknown } from "./unknown-name.ts";
 import { checkReleases } from "./releases.ts";
 import { withSynonym } from "./synonyms.ts";
 import { spelled, validateSpelled } from "./spellings.ts";
+import { withOneBoltEach } from "./bolt-lists.ts";
 
 export type LoadedScenario =
   | { readonly ok: true; readonly scenario: Scenario; readonly warnings: readonly Problem[] }
@@ -47,22 +48,45 @@ export type ScenarioCheck = (scenario: Scenario, complain: Complain) => void;
 
 /** The scenario, or its problems (`SCENARIO_INVALID`). */
 export function loadScenario(text: string, file: string, check?: ScenarioCheck): LoadedScenario {
+  const { validate, asWritten } = validator();
   const read = readYaml(text, {
     file,
     schema: scenarioSchema,
     code: "SCENARIO_INVALID",
     limits,
-    validate: validateSpelled,
+    validate,
   });
-  return read.ok ? checked(read, file, check) : { ok: false, problems: read.problems.map(withSynonym) };
+  if (!read.ok) return { ok: false, problems: read.problems.map(withSynonym) };
+  return checked(
+    { value: read.value, problemAt: (path, complaint) => read.problemAt(asWritten(path), complaint) },
+    file,
+    check,
+  );
+}
+
+/** Validates one content. `asWritten` then leads from a path in the scenario to its place in that content. */
+function validator(): { readonly validate: typeof validateSpelled; readonly asWritten: (path: Path) => Path } {
+  let expanded = withOneBoltEach(undefined);
+  return {
+    validate(schema, content) {
+      expanded = withOneBoltEach(content);
+      const judged = validateSpelled(schema, expanded.content);
+      if (judged.ok) return judged;
+      const complaints = judged.complaints.map((one) => ({ ...one, path: expanded.asWritten(one.path) }));
+      return { ok: false, complaints: [...new Map(complaints.map((one) => [JSON.stringify(one), one])).values()] };
+    },
+    asWritten: (path) => expanded.asWritten(path),
+  };
 }
 
 /** As `loadScenario`, for the content of a file as plain data. Its problems have paths, and the line 0. */
 export function loadScenarioContent(content: unknown, file: string): LoadedScenario {
   const problemAt = (path: Path, complaint: Complaint): Problem =>
     withSynonym(createProblem("SCENARIO_INVALID", file, { line: 0, column: 0 }, path, complaint));
-  const judged = validateSpelled(scenarioSchema, content);
-  if (judged.ok) return checked({ value: judged.value, problemAt }, file);
+  const { validate, asWritten } = validator();
+  const judged = validate(scenarioSchema, content);
+  if (judged.ok)
+    return checked({ value: judged.value, problemAt: (path, one) => problemAt(asWritten(path), one) }, file);
   return { ok: false, problems: judged.complaints.slice(0, complaintLimit).map((one) => problemAt(one.path, one)) };
 }
 
@@ -291,11 +315,17 @@ function checkEvent(event: ScenarioEvent, step: number, known: DefinedNames, com
     const message = `A fault ends after it begins, and this one begins at ${event.at / 1_000_000}s.`;
     complain([...path, "until"], { message, value: `${until / 1_000_000}s` });
   }
+  if ("fault" in event && event.fault === "ring") {
+    const value = event.bolts.find((name, at) => event.bolts.indexOf(name) !== at);
+    if (value !== undefined)
+      complain([...path, "bolts"], { message: "Name each bolt once; the ring closes by itself.", value });
+  }
   if (!("groups" in event)) return;
   const grouped = new Set<string>();
   for (const name of event.groups.flatMap((group) => [...new Set(group)])) {
     if (grouped.has(name) && !("by" in event && event.by === name)) {
-      const message = "This bolt is in two groups. For one that reaches both sides, use the fault bridge with by.";
+      const message =
+        "This bolt is in two groups. For one that reaches both sides, use the fault bridge with by; for bolts that reach only their neighbors, the fault ring.";
       complain([...path, "groups"], { message, value: name });
     }
     grouped.add(name);

@@ -19,24 +19,25 @@ import { rolloutSteps } from "./steps/rollout-steps.ts";
 import { statusSteps } from "./steps/status-steps.ts";
 import { upgradeSteps } from "./steps/upgrade-steps.ts";
 
-const kinds = [
-  ...memberSteps,
-  ...enrollmentSteps,
-  ...fleetSteps,
-  ...policySteps,
-  ...configSteps,
-  ...rolloutSteps,
-  ...pauseSteps,
-  ...authorSteps,
-  ...upgradeSteps,
-  ...statusSteps,
-  ...readSteps,
-  ...factSteps,
-  ...repairSteps,
-  ...damageSteps,
-  ...removalSteps,
-  ...processSteps,
-];
+const bySubject = {
+  "members, invites and standbys": memberSteps,
+  "enrolling machines": enrollmentSteps,
+  "moving machines": fleetSteps,
+  "publishing and pushing": policySteps,
+  "policy folders and versions": configSteps,
+  rollouts: rolloutSteps,
+  "freezes and holds": pauseSteps,
+  "signed policies": authorSteps,
+  upgrades: upgradeSteps,
+  "status and checks": statusSteps,
+  "lists, runs and the audit log": readSteps,
+  facts: factSteps,
+  repairs: repairSteps,
+  "backups and damage": damageSteps,
+  removals: removalSteps,
+  processes: processSteps,
+};
+const kinds = Object.values(bySubject).flat();
 type Form = (typeof kinds)[number]["form"];
 
 export const stepForms = kinds.map(({ form }) => form) as [Form, ...Form[]];
@@ -57,6 +58,11 @@ const kindsByVerb = new Map<Step["do"], AnyKind>(kinds.map((kind) => [kind.form.
 
 function kindOf(step: Step): AnyKind {
   return required(kindsByVerb.get(step.do), "every form of a step comes from a kind");
+}
+
+/** The heading under which a step is listed. */
+export function subjectOfStep(verb: Step["do"]): string {
+  return Object.entries(bySubject).find(([, some]) => some.some(({ form }) => form.shape.do.value === verb))?.[0] ?? "";
 }
 
 export const stepAnswers: readonly string[] = [...new Set(kinds.flatMap(({ answers = [] }) => answers))];

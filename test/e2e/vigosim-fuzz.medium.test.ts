@@ -30,7 +30,7 @@ test("when the time is over the exit code is 0, unless nothing ran", () => {
     status: 0,
     stdout: expect.stringMatching(/^played: .* --seeds 5\.\.\d+\ntried: \d+ histories/u) as unknown,
   });
-  expect(stdout).toMatch(/^tiers: \d+ [^]*^\d+ passed, 0 failed\n$/mu);
+  expect(stdout).toMatch(/^scenarios by their faults: \d+ [^]*^\d+ passed, 0 failed\n$/mu);
   const idle = vigosim(cwd, "fuzz --minutes 0.00000000001");
   expect({ status: idle.status, stderr: idle.stderr }).toEqual({
     status: 1,

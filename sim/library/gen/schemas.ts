@@ -996,6 +996,11 @@ export type Fault = {
       /** The bridge. */ readonly by: string;
     }
   | {
+      /** Each of these bolts reaches only its two neighbors among them; the last is next to the first. */ readonly fault: "ring";
+      /** When it ends; never unless given. */ readonly until?: string;
+      /** The bolts, in their order. */ readonly bolts: ReadonlyArray<string>;
+    }
+  | {
       /** A partition that comes and goes. */ readonly fault: "flapping";
       /** When it ends. */ readonly until: string;
       /** Bolts that still reach each other, group by group; a bolt in no group reaches all. */ readonly groups: ReadonlyArray<ReadonlyArray<string>>;

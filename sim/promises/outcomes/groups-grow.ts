@@ -23,10 +23,12 @@ export function groupsGrow(scene: Scene): Judge {
   const isLiving = (envoy: SimEnvoy): boolean => !envoy.isEphemeral || envoy.isUp();
   const isKnownGone = (envoy: SimEnvoy): boolean =>
     world.processes.some((server) => server.isUp() && envoy.hasSignedOff(server.id));
-  /** Whether a rollout may need its record, or its bolt is lost. */
+  /** Whether a rollout may need its record, or a bolt that lists it is lost. */
   const mayKeepItsPlace = (envoy: SimEnvoy): boolean => {
     const owner = envoy.placement()?.owner;
-    const servers = world.processes.filter(({ id }) => owner === undefined || id === owner);
+    const servers = world.processes.filter(
+      ({ id, disk }) => (owner ?? id) === id || disk.saved().envoys.some(({ record }) => record.envoy === envoy.id),
+    );
     return servers.some((one) => !one.isServing() || one.status()?.rollout !== undefined);
   };
 

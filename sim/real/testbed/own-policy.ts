@@ -35,7 +35,8 @@ export function checkOwnPolicy(scenario: Scenario, complain: (path: Path, compla
   for (const [at, expectation] of expect.entries()) {
     const state = stateOf(expectation);
     if (isMachineState(state) && ("fields" in state || !entries.has(idIn(state).split(" ")[0] ?? ""))) {
-      const message = "Of a real machine only has and lacks of files, directories and links are seen, without fields.";
+      const message =
+        "Of a real machine only has and lacks of files, directories and links are seen, without fields. For the text that a publish says, expect applied.";
       complain(["expect", at], { message });
     }
   }

@@ -188,6 +188,7 @@ async function compareAnswers(run: RealRun, on: string, firstSource: ReadSource)
     }
   }
   const [one, other] = texts.values();
-  if (other !== undefined) run.fail("I13", other, `answers otherwise than ${one} at one vector`);
+  if (other !== undefined)
+    run.fail("I13", other, `lists other machines than ${one} for the same versions of all fleets`);
   return first === null ? "no process" : count < 2 ? "alone" : other === undefined ? "equal" : "differ";
 }

@@ -117,7 +117,7 @@ test("one line has the tiers, and the exercises that were skipped", () => {
     "skipped P11 the exercise": 1,
   };
   expect(figuresText({ ...figuresOf(counts), limitations: {} })).toBe(
-    "tiers: 2 ordinary, 1 with one disaster; the exercise was skipped in 1\n",
+    "scenarios by their faults: 2 ordinary, 1 with one disaster; the exercise was skipped in 1\n",
   );
 });
 
@@ -125,7 +125,7 @@ test("one line has the runs that ended apart and those that cannot talk, and oth
   const figures = figuresOf({ "ended runs": 20, "ended apart": 1, "ended severed": 2 });
   expect(figuresText({ ...figures, limitations: { "sides-removed-each-other": 2, "slow-clock": 3 } })).toBe(
     "ended apart: 1 of 20 runs with running members that can talk and still differ, and 2 with bolts that have removed each other\n" +
-      "known limitations, with the seeds that met them (1): slow-clock 3\n",
+      "known limitations, with the number of seeds that relied on each:\n      3  a server's clock runs slow (slow-clock)\n",
   );
 });
 

@@ -55,8 +55,8 @@ test("SM-9 I19 a bolt at rest that misses a heartbeat, or fetches rows, is repor
   resting.watch(run.bolt("b1"), { type: "due" }, 0, [{ type: "call", request: { type: "fetch" } } as never], world);
   resting.watch(run.bolt("b1"), { type: "due" }, 7_000_000, [], world);
   expect(resting.check(world)?.map(([, [, text]]) => text)).toEqual([
-    "at rest it makes a needless request fetch",
-    "at rest it is too late with a heartbeat; 7.0 s have passed, and the interval is 5 s",
+    "makes the request fetch, although nothing has changed",
+    "has not begun its periodic heartbeat in time, although no fault is in force; it is due every 5 s, and 7.0 s have passed",
   ]);
 });
 

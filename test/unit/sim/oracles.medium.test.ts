@@ -128,7 +128,9 @@ test("SM-9 I5 a placement that falls on an agent's disk is reported, unless an o
   const placements = new Placements();
   expect(placements.onSaved(envoy)).toEqual([]);
   envoy.saved = placedAt(envoy, { generation: 0 });
-  expect(placements.onSaved(envoy)).toEqual([["I5", "the placement of web1.b1.example.com fell"]]);
+  expect(placements.onSaved(envoy)).toEqual([
+    ["I5", "web1.b1.example.com has stored an earlier placement than it had"],
+  ]);
   envoy.saved = placedAt(envoy, { generation: -1 });
   placements.onRestored(envoy);
   expect(placements.onSaved(envoy)).toEqual([]);

@@ -51,6 +51,7 @@ import {
   type HighWaterMark,
   type Link,
   type GossipContinuations,
+  type Exchange,
 } from "./state.ts";
 import {
   updateSender,
@@ -205,6 +206,11 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
   /** The newest accepted beacon of a bolt; null when none came. */
   newestOf(bolt: BoltId): SignedBeacon | null {
     return this.#room.state.peers.get(bolt)?.newest ?? null;
+  }
+
+  /** By their peers, for reports; read-only. */
+  runningExchanges(): ReadonlyMap<BoltId, Exchange> {
+    return this.#room.state.exchanges.running;
   }
 
   /** The age of that beacon; null when none came. */
