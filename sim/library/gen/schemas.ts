@@ -87,7 +87,7 @@ export type Scenario = {
     }>;
   };
   /** Steps and faults, in any order. */ readonly steps: ReadonlyArray<Step | Fault>;
-  /** States that have to hold. */ readonly expect?: ReadonlyArray<Expectation>;
+  /** States that have to hold, and bounds on figures. */ readonly expect?: ReadonlyArray<Expectation>;
   /** How long everything is left alone after the last step. */ readonly settle?: string;
   /** Steps that an operator takes in turn after the run has settled. Each has to work. */ readonly exercise?: ReadonlyArray<"repair" | "list" | "enroll" | "publish" | "push" | "drain" | "remove" | "doctor">;
   /** It holds several disasters, so only what must survive those is judged, and the exercise if it can be. */ readonly pile_up?: boolean;
@@ -1418,34 +1418,42 @@ export type Fault = {
 );
 
 /** A state, and when it has to hold. */
-export type Expectation = {
-  /** It also has to hold when `vigosim fuzz FILE` adds random faults. */ readonly despite_faults?: boolean;
-} & (
+export type Expectation = (
   | {
       readonly always: State;
       /** Earlier checks do not count. */ readonly from?: string;
       /** Later checks do not count. */ readonly until?: string;
+      /** It also has to hold when `vigosim fuzz FILE` adds random faults. */ readonly despite_faults?: boolean;
     }
   | {
       readonly never: State;
       /** Earlier checks do not count. */ readonly from?: string;
       /** Later checks do not count. */ readonly until?: string;
+      /** It also has to hold when `vigosim fuzz FILE` adds random faults. */ readonly despite_faults?: boolean;
     }
   | {
       readonly sometimes: State;
       /** Earlier checks do not count. */ readonly from?: string;
       /** Later checks do not count. */ readonly until?: string;
+      /** It also has to hold when `vigosim fuzz FILE` adds random faults. */ readonly despite_faults?: boolean;
     }
   | {
       readonly finally: State;
+      /** It also has to hold when `vigosim fuzz FILE` adds random faults. */ readonly despite_faults?: boolean;
     }
   | {
       /** Allowed: up to 3650d. */ readonly at: string;
       readonly expect: State;
+      /** It also has to hold when `vigosim fuzz FILE` adds random faults. */ readonly despite_faults?: boolean;
     }
   | {
       readonly within: string;
       readonly expect: State;
+      /** It also has to hold when `vigosim fuzz FILE` adds random faults. */ readonly despite_faults?: boolean;
+    }
+  | {
+      /** A figure of the whole run. */ readonly figure: "write_median" | "write_worst" | "writes_never" | "heal" | "link_down_median" | "link_down_worst" | "stale_median" | "stale_worst" | "unserved_median" | "unserved_worst" | "machines_unserved" | "messages_sent" | "messages_received" | "bytes_sent" | "bytes_received";
+      /** Its largest allowed value: a duration for a time, a size for bytes in a second, and else a number. */ readonly at_most: string | number;
     }
 );
 
