@@ -23,6 +23,7 @@ import { drawMix, type Topic } from "./topics.ts";
 import { drawWorld, usualIntervals, type BoltSettings, type RunSettings } from "./world-plan.ts";
 import { disastersIn, remainsOf, surplusDisasters, type Tier } from "./tiers.ts";
 import { ordinaryDay } from "./ordinary-day.ts";
+import { lastingFaultUs } from "../play/ending.ts";
 
 export interface GeneratedScenario {
   readonly about: Topic;
@@ -37,6 +38,8 @@ export interface GeneratedScenario {
   readonly runSettings: readonly RunSettings[];
   /** Each group is the steps and faults that belong together, such as a crash and its repair. */
   readonly eventGroups: readonly EventGroup[];
+  /** A fault that never ends, and what happens beside it. Its times count from the last repair. */
+  readonly lastingFault?: EventGroup;
   /** The time for faults: after the admissions, and before the repairs. */
   readonly faultsMs: readonly [begin: number, end: number];
   /** Whether the last repairs end every drain. */
@@ -236,13 +239,16 @@ export function fileContent(generated: GeneratedScenario): object {
   const { about, seed, servers, members, eventGroups: groups } = generated;
   const bolts = merged(generated);
   const isSingle = members === 1 && bolts.each?.["b1"]?.standalone === true;
-  const steps = [...(isSingle ? [] : admissions(members, groups)), ...groups.flat(), ...repairs(generated, bolts)];
+  const rounds = repairs(generated, bolts);
+  const repairedMs = Math.max(...rounds.map(({ atMs }) => atMs));
+  const lasting = (generated.lastingFault ?? []).map(({ atMs, event }) => ({ atMs: repairedMs + atMs, event }));
+  const steps = [...(isSingle ? [] : admissions(members, groups)), ...groups.flat(), ...rounds, ...lasting];
   return {
     name: `fuzz ${about} ${seed}`,
     seed,
     ...generated.runSettings.reduce((all, one) => ({ ...all, ...one }), {}),
     bolts: { count: servers, ...bolts },
-    settle: momentText(settleMs(bolts)),
+    settle: momentText(Math.max(settleMs(bolts), lasting.length === 0 ? 0 : lastingFaultUs / 1_000)),
     steps: steps.toSorted((a, b) => a.atMs - b.atMs).map(({ atMs, event }) => ({ at: momentText(atMs), ...event })),
     // Without a spanner every order is rightly refused, and the run would pass without having tried anything.
     ...(!isSingle && { expect: [{ at: "19s", expect: { noted: members > 1 ? "joined" : "founded" } }] }),

@@ -96,7 +96,8 @@ export class Ages {
       if (held === undefined || !isSame(process.keyring()?.authors.get(id), held.signed)) return [];
       // A bolt drops the beacon of a removed peer. If that removal is undone, it shows the age of its copy of the fleet.
       if (process.beaconAgeMs(id) === null) return [];
-      if (held.transitUs > longTransitUs) this.#onExcuse?.("heartbeat-delayed", [process]);
+      const missingUs = nowUs - held.signed.atUs - 1_000 * (ageMs ?? Infinity);
+      if (Math.min(held.transitUs, missingUs) > longTransitUs) this.#onExcuse?.("heartbeat-delayed", [process]);
       const isUnderstated = ageMs !== null && ageMs + roundingMs < trueAgeMs(held, nowUs);
       if (!isTooYoung(ageMs, held, nowUs, this.#slownessAt(process))) {
         if (isUnderstated) this.#onExcuse?.("slow-clock", [process]);

@@ -39,7 +39,7 @@ import { Violations, type Concern, type Violation } from "./violation.ts";
 import { hasDeparted, type PublishedPolicy } from "../../src/core/roster/view.ts";
 import { divergenceFindings } from "./agreement.ts";
 import { fewOf, namerOf } from "../world/names.ts";
-import type { Side } from "../world/sides.ts";
+import { canLink, type Side } from "../world/sides.ts";
 
 /** A row that a bolt acknowledged to its operator. */
 export interface Acknowledged {
@@ -550,9 +550,12 @@ export class Checker {
     else this.#report(process, [["I12", `is ${phase}, and all others have it as a member`]]);
   }
 
+  /** Beyond the bolts that can have a stream with each other, a heartbeat may rightly age on its way. */
   #checkFreshness(process: SimProcess, members: readonly SimProcess[]): void {
+    const { conditions } = required(this.#world, "the checker is not attached to a world");
+    const near = members.filter((other) => other === process || canLink(process, other, conditions));
     for (const report of process.status()?.bolts ?? []) {
-      const isHealthyMember = members.some((other) => other.id === report.id && other.genesis() === process.genesis());
+      const isHealthyMember = near.some((other) => other.id === report.id && other.genesis() === process.genesis());
       const isStale = report.marks.includes("stale") || report.marks.includes("never heard");
       if (isHealthyMember && isStale)
         this.#report(process, [["I12", `still sees ${report.name} as ${report.marks.join(", ")}`]]);

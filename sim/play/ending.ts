@@ -32,6 +32,8 @@ export interface Ending {
   /** Why all or some servers are not judged. */
   readonly unjudged: string | null;
   readonly waiting: readonly Waiting[];
+  /** The servers that a fault keeps from writing or working, so that an order may wait at them for ever. */
+  readonly unable: readonly SimProcess[];
 }
 
 /** Faults that keep bolts apart or stopped while they last; under all others everything has to settle. */
@@ -69,8 +71,9 @@ export function endingOf(run: ScenarioRun): Ending {
     world,
   );
   const { waiting, takers } = waitingMachines(world, groups, endless.length > 0 || groups.length > 1);
+  const known = { waiting: byBolt(waiting), unable: [...unable.keys()] };
   const nothing = (unjudged: string, state: Ending["state"] = "unjudged"): Ending => {
-    return { sides: [], state, unjudged, waiting: byBolt(waiting) };
+    return { sides: [], state, unjudged, ...known };
   };
   if (tooSoon !== null) return nothing(tooSoon);
   if (endless.some(({ fault }) => fault === "stream-corrupt")) return nothing("the fault stream-corrupt never ends");
@@ -97,7 +100,7 @@ export function endingOf(run: ScenarioRun): Ending {
     ...Array.from(unable, ([{ name }, why]) => `${name}, ${why}`),
   ];
   const unjudged = reasons.length === 0 ? null : `of ${reasons.join("; of ")}`;
-  return { sides, state: unjudged !== null ? "in part" : isCut ? "cut" : "whole", unjudged, waiting: byBolt(waiting) };
+  return { sides, state: unjudged !== null ? "in part" : isCut ? "cut" : "whole", unjudged, ...known };
 }
 
 /** The blocking faults that no `until` or `heal` ends, and why the run ends too soon after such a fault, if it does. */

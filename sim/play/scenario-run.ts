@@ -176,9 +176,11 @@ export class ScenarioRun {
     this.eventLog.add({ atUs: loop.nowUs, event: loop.event(), type, bolt, text });
   }
 
-  /** The unanswered requests of processes that still run and are not paused. */
-  pending(): string[] {
-    return this.#unanswered().flatMap(({ process, what }) => (process.isPaused() ? [] : what));
+  /** The unanswered requests of processes that still run, and are neither paused nor among `except`. */
+  pending(except: readonly SimProcess[] = []): string[] {
+    return this.#unanswered().flatMap(({ process, what }) =>
+      process.isPaused() || except.includes(process) ? [] : what,
+    );
   }
 
   /** Whether a process that still runs has an unanswered request, paused or not. */

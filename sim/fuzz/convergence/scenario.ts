@@ -1,6 +1,7 @@
 /**
  * Generates the scenarios of the topic `convergence`: bolts write to the roster while they are split, stale or racing
- * for an invite, and in the calm before and after that.
+ * for an invite, and in the calm before and after that. In one of four a fault then stays, so that each side has to
+ * converge alone before the exercise repairs it.
  * There are no machines, standbys or lost rows, so a run is quick and needs few of the oracles.
  */
 import { traitsOf } from "../../scenario/fault-forms.ts";
@@ -69,6 +70,7 @@ export function convergenceScenario(seed: number, beginMs: number) {
       eventGroups.filter((group) => !surplus.has(group)),
       random,
     ),
+    ...(random.percent(25) && { lastingFault: lastingFault(context) }),
   } as const;
 }
 
@@ -160,6 +162,33 @@ const overtakenRows: EventGenerator = ({ actors, random, nowMs }) => {
     at(nowMs + 3_000, { fault: "restart", bolt: random.pick(actors.idle(nowMs)).name }),
   ];
 };
+
+/** A cut or a dead bolt that stays, with writes and a restart beside it. Its times count from the last repair. */
+function lastingFault(context: GeneratorContext): EventGroup {
+  const { actors, random } = context;
+  const names = actors.members().map(({ name }) => name);
+  const bolt = random.pick(names);
+  const others = actors.servers.flatMap(({ name }) => (name === bolt ? [] : name));
+  const other = random.pick(others);
+  const left = [bolt, ...others.filter((name) => name !== other && random.percent(50))];
+  const groups = [left, others.filter((name) => !left.includes(name))];
+  const fault = random.pick<EventInput>([
+    { fault: "partition", groups },
+    { fault: "partition", groups },
+    { fault: "bridge", groups, by: bolt },
+    { fault: "one-way", from: bolt, to: other },
+    names.length >= 4 ? { fault: "ring", bolts: names } : { fault: "isolate", bolts: bolt },
+    { fault: "crash", bolt },
+    { fault: "power-cut", bolt },
+  ]);
+  const later = (event: EventInput): TimedEvent => at(random.between(30_000, 50_000), event);
+  return [
+    at(30_000, fault),
+    ...Array.from({ length: random.between(2, 5) }, () => later(write(random.pick(names), context))),
+    later({ do: "publish", on: random.pick(names), says: "beside a lasting fault" }),
+    ...(random.percent(30) ? [later({ fault: "restart", bolt: other })] : []),
+  ];
+}
 
 function stranger({ actors, random }: GeneratorContext): string {
   return random.pick(actors.servers.filter(({ phase }) => phase === "out")).name;

@@ -1,6 +1,7 @@
 /**
  * Asks for a newer beacon before a peer counts as stale. At half the stale age this bolt asks the peer itself
- * once, and then two other bolts. The age of a relayed beacon includes the time for which the relay held it.
+ * once, and then two other bolts, among them one that has heard it lately. The age of a relayed beacon includes the time
+ * for which the relay held it.
  *
  *   idle --half the age--> asking-author --nothing newer--> asking-others --nothing newer--> resting --> idle
  *     ^                      | newer, from the author         | newer, relayed
@@ -79,7 +80,9 @@ function askAuthor(room: GossipRoom, id: BoltId, peer: Peer, ctx: GossipContext)
 
 function askOthers(room: GossipRoom, id: BoltId, peer: Peer, round: Micros, ctx: GossipContext): void {
   const others = [...ctx.world.links].filter((other) => other !== id && room.state.peers.has(other));
-  const queried: BoltId[] = [];
+  // Across a lasting cut only a few bolts hear the peer, and two that are drawn would often be none of them.
+  const known = peer.relay === null ? -1 : others.indexOf(peer.relay);
+  const queried = known < 0 ? [] : others.splice(known, 1);
   while (queried.length < 2 && others.length > 0) {
     queried.push(...others.splice(ctx.random.below(others.length), 1));
   }
@@ -93,15 +96,23 @@ function ask(author: BoltId, from: BoltId, round: Micros, ctx: GossipContext): v
   ctx.call({ bolt: from }, { type: "newest-beacon", author }, gossipSpans.queryTimeout, continuation);
 }
 
-/** Continues after the reply to a query. `isNews` says whether it brought a newer beacon, which is already handled. */
+/**
+ * Continues after the reply to a query. `isNews` says whether it brought a newer beacon, which is already handled.
+ * `held` is the age of its beacon at the sender, or null without one.
+ */
 export function onQueryReply(
   room: GossipRoom,
   continuation: QueryContinuation,
   isNews: boolean,
+  held: Micros | null,
   ctx: GossipContext,
 ): void {
   const peer = room.state.peers.get(continuation.author);
   if (peer === undefined) return;
+  const { from, author } = continuation;
+  const isRecent = held !== null && held < staleAfter(peer, ctx.world) / 2;
+  if (from === peer.relay && !isRecent) peer.relay = null;
+  else if (from !== author && isRecent) peer.relay ??= from;
   const { query } = peer;
   if (
     query.phase === "asking-author" &&

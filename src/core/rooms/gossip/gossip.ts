@@ -297,8 +297,9 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
     const found = beaconInReply(outcome, continuation.author);
     const path = continuation.from === continuation.author ? "stream" : "relay";
     const beacon = found?.beacon ?? null;
-    const isNews = beacon !== null && onBeacon(room, beacon, path, heldUs(found?.heldMs ?? 0), ctx);
-    onQueryReply(room, continuation, isNews, ctx);
+    const held = heldUs(found?.heldMs ?? 0);
+    const isNews = beacon !== null && onBeacon(room, beacon, path, held, ctx);
+    onQueryReply(room, continuation, isNews, beacon === null ? null : held, ctx);
     // A peer that takes this bolt for a stranger sends no beacon whose digest would start an exchange.
     if (outcome.ok && outcome.reply.type === "refused" && outcome.reply.refusal.code === "NOT_A_MEMBER")
       requestExchange(room, continuation.from, micros(0), ctx);

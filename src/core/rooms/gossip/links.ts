@@ -167,6 +167,7 @@ function newPeer(highWater: HighWaterMark, now: Micros): Peer {
     link: null,
     query: { phase: "idle" },
     queryRounds: 0,
+    relay: null,
     shownAt: null,
     lastLife: null,
     failures: 0,

@@ -129,6 +129,8 @@ export interface Peer {
   query: BeaconQuery;
   /** Rounds in a row without a newer beacon. */
   queryRounds: number;
+  /** Another bolt that had a recent beacon of this peer whenever it was asked. */
+  relay: BoltId | null;
   /** When the peer was last shown its newest beacon. */
   shownAt: Micros | null;
   /** Exchanges in a row that failed or moved nothing, and the earliest moment of the next one. */

@@ -113,3 +113,16 @@ test("a bolt with peers of which none is fresh is isolated, and alone it is not"
   expect(west.sees(west).marks).toEqual(["this bolt", "isolated"]);
   expect(runningBolts(["east"]).east.status().isolated).toBe(false);
 });
+
+test("GS-121 a bolt goes on asking the only one of its peers that hears the author", () => {
+  const { harness, east, north, west, ...others } = runningBolts([...names, "up", "down"] as const);
+  const far = [west, others.south, others.up, others.down];
+  harness.carries = (from, to) => !(from === east && far.includes(to)) && !(to === east && far.includes(from));
+  harness.link(north, east);
+  harness.link(north, ...far);
+  harness.run(120_000);
+  for (let second = 0; second < 300; second++) {
+    harness.run(1_000);
+    for (const bolt of far) expect(bolt.sees(east).marks).toEqual(["link down"]);
+  }
+});
