@@ -4,6 +4,9 @@
  * nobody ordered, or that is over. P10: lists and checks show them.
  */
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
+import { settingPrefixes } from "../../../src/core/kernel/stored-settings.ts";
+import type { Write } from "../../../src/core/protocol/durable.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import { checksOf } from "../../world/doctor.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
@@ -25,17 +28,37 @@ interface Shown {
   readonly onlyInEpoch: number | null;
 }
 
+function isOfShownHolds(write: Write): boolean {
+  return write.type === "setting" && write.name.startsWith(settingPrefixes.shownHolds);
+}
+
 export class PausedBolts implements Judge {
   readonly #scene: Scene;
   readonly #orders: Orders;
   readonly #newcomers: FrozenNewcomers;
   /** The machines whose last check-in showed a hold of their own, with the bolt and its clock at the first such check-in. */
   readonly #shown = new Map<SimEnvoy, Shown>();
+  /** The write of its machines' holds that each bolt has begun, and that its disk has not confirmed. */
+  readonly #writing = new Map<SimProcess, { readonly ticket: number; readonly sinceUs: number }>();
+  /** When the last such write began that the end of its process has cut short. */
+  readonly #cutShortUs = new Map<SimProcess, number>();
 
   constructor(scene: Scene, publications: Publications) {
     this.#scene = scene;
     this.#orders = new Orders(scene);
     this.#newcomers = new FrozenNewcomers(scene, publications);
+  }
+
+  onInput(server: SimProcess, input: Input, effects: readonly Effect[]): void {
+    const writing = this.#writing.get(server);
+    if (writing !== undefined && input.type === "start") this.#cutShortUs.set(server, writing.sinceUs);
+    if (input.type === "start" || (input.type === "stored" && input.ticket === writing?.ticket))
+      this.#writing.delete(server);
+    if (input.type !== "request") return;
+    for (const effect of effects) {
+      if (effect.type !== "store" || !effect.writes.some(isOfShownHolds)) continue;
+      this.#writing.set(server, { ticket: effect.ticket, sinceUs: this.#scene.world.loop.nowUs });
+    }
   }
 
   onRequest(sent: SentRequest): void {
@@ -115,7 +138,8 @@ export class PausedBolts implements Judge {
         return why === "silent" && bolt === by.name && isDuring && hostnames.some((one) => one === envoy.hostname);
       });
       if (isBlamed !== true) continue;
-      if (onlyInEpoch !== null && onlyInEpoch !== by.epoch()) this.#scene.excuse("hold-not-stored", [by, envoy]);
+      const isCutShort = (this.#cutShortUs.get(by) ?? -1) >= sinceUs;
+      if (isCutShort || (onlyInEpoch !== null && onlyInEpoch !== by.epoch())) this.#scene.excuse("hold-not-stored", [by, envoy]);
       else this.#scene.fail("R3", by, `halts a rollout for the silence of ${envoy.hostname}, which is held`);
     }
   }

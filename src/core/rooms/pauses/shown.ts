@@ -27,8 +27,9 @@ export function noteShown(
   state: PausesState,
   { envoy, hostname }: FleetKey,
   { holds = [], software }: CheckInDetails,
-  world: World,
+  ctx: PausesContext,
 ): void {
+  const { world } = ctx;
   const isTooOld = levelOfAgent(software) < holdLevel;
   const pauses = isTooOld
     ? (standingOf(state, world).holds.get(envoy) ?? []).slice(-1).map((hold) => byClock(hold, 0, 0))
@@ -38,7 +39,28 @@ export function noteShown(
   if (before.length === shown.length && shown.every((hold, at) => isSame(hold, before[at]))) return;
   if (shown.length === 0) state.shown.delete(envoy);
   else state.shown.set(envoy, shown);
+  // Nothing else records a machine's own hold, and the machine may be switched off at once, so that does not wait.
+  if (state.shown.size <= shownHoldsMax && shown.some(isOwn)) storeIfNew(state, firstShown(state), ctx);
   tellSoon(state, world);
+}
+
+function isOwn({ kind }: ShownHold): boolean {
+  return kind === "own-hold";
+}
+
+/** Rows tell of the ordered holds, so those of the machines themselves come first. */
+function firstShown({ shown }: PausesState): ShownHold[] {
+  return [...shown.values()]
+    .flat()
+    .sort((a, b) => Number(isOwn(b)) - Number(isOwn(a)))
+    .slice(0, shownHoldsMax);
+}
+
+function storeIfNew(state: PausesState, holds: readonly ShownHold[], ctx: PausesContext): void {
+  const writes = listWrites("shown-holds", state.stored, holds);
+  if (writes.length === 0 || ctx.world.storeFailed !== null) return;
+  state.stored = holds;
+  ctx.store(writes, [], null);
 }
 
 function isSame(a: ShownHold, b: ShownHold | undefined): boolean {
@@ -58,16 +80,10 @@ export function tellIfNew({ state, machines }: PausesRoom, ctx: PausesContext): 
     if (machines.get(envoy) === undefined || !holds.some((hold) => isInForce(hold, world.wallMs)))
       state.shown.delete(envoy);
   state.tellAt = state.shown.size === 0 ? null : after(world.now, world.config.checkinUs);
-  // Rows tell of the ordered holds, so those of the machines themselves come first.
-  const isOwn = ({ kind }: ShownHold): number => Number(kind === "own-hold");
-  const told = [...state.shown.values()]
-    .flat()
-    .sort((a, b) => isOwn(b) - isOwn(a))
-    .slice(0, shownHoldsMax);
-  const writes = listWrites("shown-holds", state.told, told);
-  if (writes.length === 0) return;
+  const told = firstShown(state);
+  storeIfNew(state, told, ctx);
+  if (listWrites("shown-holds", state.told, told).length === 0) return;
   state.told = told;
-  if (world.storeFailed === null) ctx.store(writes, [], null);
   for (const bolt of [...world.links].sort()) tell(state, bolt, ctx);
 }
 

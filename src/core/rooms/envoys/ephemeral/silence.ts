@@ -55,7 +55,7 @@ function followMove(room: EnvoysRoom, envoy: EnvoyId, machine: EphemeralMachine,
   const move = room.moving.known.get(envoy);
   if (move?.heard === undefined || move.sinceMs === 0 || machine.silentSince !== null) return;
   if (room.served.get(envoy) === undefined && !mayBeWatchedElsewhere(room, envoy, world))
-    machine.silentSince = move.heardAt - ofMs(Math.max(0, move.sinceMs - move.heard.seenMs));
+    machine.silentSince = move.sinceAt - ofMs(Math.max(0, move.sinceMs - move.heard.seenMs));
 }
 
 /** Only the source of a move knows whether a rollout needs the machine. */

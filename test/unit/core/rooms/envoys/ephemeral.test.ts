@@ -394,6 +394,21 @@ test("a drain does not wait for dead ephemeral machines, their time runs on, and
   expect(namesAt(second)).toEqual([c.name]);
 });
 
+test("EP-103 a hand-over that needs several attempts does not shorten the silence of a machine", () => {
+  const { harness, first, second } = site({ forgetAfterUs: ofMs(40_000) });
+  const machine = served(first, "a", tokenFor(first, "b0-{id}.db"));
+  const reassign = { type: "reassign", envoy: machine.envoy, from: first.id, to: second.id, dryRun: false } as const;
+  // The target promises at once, and its answer is lost.
+  first.ask(reassign);
+  harness.until((event) => event.type === "reply" && event.call.request.type === "offer-envoy");
+  harness.run(22_000);
+  expect(first.execute(reassign)).toMatchObject({ type: "reassigned" });
+  harness.run(15_000);
+  expect(recordsAt(second)).toBe(1);
+  harness.run(10_000);
+  expect(recordsAt(second)).toBe(0);
+});
+
 test("a dead machine leaves the inventory, and no list, once an online one at any bolt has its address", () => {
   const { harness, first, second, token } = site(patient);
   const at = (address: string) => ({

@@ -84,6 +84,15 @@ test("every bolt learns that a machine has confirmed its hold, and no release en
   ]);
 });
 
+test("a bolt stores a machine's own hold at the check-in that shows it, before it tells the others", () => {
+  const verdict = played([
+    `{at: 20s, do: vigo-hold, envoys: ${web1}}`,
+    `{at: 20100ms, fault: agent-crash, envoys: ${web1}}`,
+    "{at: 20100ms, fault: power-cut, bolt: b1, until: 21s}",
+  ]);
+  expect(askSim(verdict, "b3", { type: "pauses" })).toMatchObject({ pauses: [{ kind: "own-hold", state: "held" }] });
+});
+
 test("a longer hold is not confirmed by the shorter one that the machine has", () => {
   const verdict = played([`{at: 20s, do: hold, on: b1, envoy: ${web1}, for: 10m}`]);
   verdict.run.bolt("b1").crash(false);
