@@ -197,6 +197,8 @@ export class LocationsJudge implements Judge {
     const isSteady = !mayHaveDrained && ![...sight.list.rows.values()].some(isRouting);
     if (!this.#scene.judges("P2 a rebalance leaves no machine behind", isSteady)) return [];
     return then.served.filter(({ envoy, placement }) => {
+      // A rebalance does not wait for an ephemeral machine that its bolt has forgotten, and that may come back later.
+      if (envoy.departures.hasAnySince(order.sent.sentUs, server.id)) return false;
       const isStill =
         placement.owner === server.id && envoy.placement() === placement && this.#placements.isSettled(envoy);
       return isStill && [before, sight].every((one) => (ownerOf(one, envoy.hostname)?.bolt ?? server.id) !== server.id);

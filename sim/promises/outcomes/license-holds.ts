@@ -25,13 +25,17 @@ export function licenseHolds(scene: Scene): Judge {
   const homes = new Map<SimEnvoy, { readonly bolt: BoltId; readonly sinceUs: number }>();
   /** The smallest license that each bolt has had. One that a peer cannot check counts as the free tier. */
   const caps = new Map<BoltId, number>();
+  /** The seats of the license that each bolt has started with, or has accepted since. A refused reload installs none. */
+  const accepted = new Map<SimProcess, number>();
+  const seatsOf = (license: SimProcess["config"]["license"]): number => mostSeats(termsOf(license));
 
   const sightOf = (server: SimProcess): Shown => {
     const members = server.config.mode === "spanner" ? (server.status()?.bolts ?? []) : [];
     const counts = members.map(({ id, counters: { envoys } }) => {
       return [id, id === server.id ? envoys : Math.min(envoys, caps.get(id) ?? 0)] as const;
     });
-    return { atUs: world.loop.nowUs, seats: mostSeats(termsOf(server.config.license)), counts: new Map(counts) };
+    const seats = Math.max(seatsOf(server.config.license), accepted.get(server) ?? 0);
+    return { atUs: world.loop.nowUs, seats, counts: new Map(counts) };
   };
 
   /** A count may be out of date. Only so many of its machines count as have been at that bolt all along. */
@@ -44,6 +48,13 @@ export function licenseHolds(scene: Scene): Judge {
   };
 
   return {
+    onInput: (server, { type }) => {
+      if (type === "start") accepted.set(server, seatsOf(server.config.license));
+    },
+    onAnswer: ({ to, request }, answer) => {
+      if (request.type === "reconfigure" && answer.type === "reconfigured" && !request.dryRun)
+        accepted.set(to, seatsOf(request.settings.license));
+    },
     check: () => {
       for (const { id, config } of world.processes)
         caps.set(id, Math.min(caps.get(id) ?? freeTier.nodes, termsOf(config.license).nodes));

@@ -184,6 +184,10 @@ export class Courses implements Judge {
       const stint = course.stints.at(-1);
       const wasGone = service?.lives.startsWith(`${envoy.life()} `) === false && unheardUs > comeBackUs;
       if (stint !== undefined && isHeld && (wasOffline || wasGone)) stint.wasHarmed = true;
+      // A machine that has taken the version back says so here, before it has reported the run that did it.
+      const isUndone = request.isTakenBack === true && envoy.machine.hasUndone;
+      const undone = isUndone ? course.stints.findLast((one) => one.fingerprint === request.fingerprint) : undefined;
+      if (undone !== undefined) undone.wasHarmed = true;
       course.hasArrived = wasOffline || standing?.placement !== placement || standing.isPaused;
       course.standing = { placement, isPaused: (reply.pauses?.pauses.length ?? 0) > 0 };
     }
