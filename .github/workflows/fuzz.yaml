@@ -1,4 +1,5 @@
-# Property tests and random scenarios with fresh seeds. Each failure is kept with the command that repeats it.
+# Property tests, random scenarios and random faults around the shipped scenarios, with fresh seeds.
+# Each failure is kept with the command that repeats it.
 name: fuzz
 on:
   schedule: [{ cron: "43 1 * * *" }]

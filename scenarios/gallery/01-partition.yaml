@@ -20,5 +20,5 @@ steps:
 expect:
   - {sometimes: {on: b1, sees: b3, marked: [stale]}}
   - {within: 30s after heal, expect: {that: all rosters equal}}
-  - {finally: {that: one policy everywhere}}
+  - {finally: {that: one policy everywhere}, despite_faults: true}
 settle: 35s

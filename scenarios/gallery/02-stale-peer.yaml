@@ -21,5 +21,5 @@ expect:
   # Only an operator removes a bolt.
   - {always: {on: b1, members: [b1, b2, b3]}, from: 5s}
   - {within: 15s after heal, expect: {that: everyone sees everyone fresh}}
-  - {finally: {version: second}}
+  - {finally: {version: second}, despite_faults: true}
 settle: 40s

@@ -18,7 +18,7 @@ steps:
   - {at: 16s, id: one, do: join, bolt: ash, with: ticket, via: b2, retry: 5s}
   - {at: 16s, id: two, do: join, bolt: elm, with: ticket, via: b3, retry: 5s}
 expect:
-  - {always: {token: ticket, admits: at most one}}
+  - {always: {token: ticket, admits: at most one}, despite_faults: true}
   - {at: 20s, expect: {answer: one, is: [TOKEN_UNCERTAIN, TOKEN_UNVERIFIABLE]}}
   - {at: 20s, expect: {answer: two, is: [TOKEN_UNCERTAIN, TOKEN_UNVERIFIABLE]}}
   - {finally: {token: ticket, admits: one}}

@@ -17,7 +17,7 @@ steps:
   # The halt needs no operator. The abort does, at any bolt.
   - {at: 55s, do: rollout-abort, on: b3}
 expect:
-  - {always: {version: bad, at_most: 2}}
+  - {always: {version: bad, at_most: 2}, despite_faults: true}
   - {at: 54s, expect: {harmed: fails, at_least: 1}}
   - {at: 54s, expect: {on: b3, rollout: halted, wave: 1}}
   - {finally: {on: b2, rollout: aborted}}

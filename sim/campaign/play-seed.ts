@@ -4,11 +4,11 @@
  * fault, aimed at a gap in that table. A failure whose cause is not known yet is shrunk: events are taken out of the
  * scenario for as long as it still fails in the same way. A seed of `convergence` first tries its histories.
  */
-import { inspect } from "node:util";
 import { required } from "../../src/core/kernel/assert.ts";
 import { listenToCoverage } from "../../src/core/kernel/coverage.ts";
 import { reportOf, type RunReport } from "../report/verdict-text.ts";
 import {
+  fileContent,
   generateScenario,
   loadGenerated,
   loadShrunk,
@@ -23,6 +23,10 @@ import { originOf } from "../releases/origin.ts";
 import type { Scenario } from "../scenario/grammar.ts";
 import { contentText } from "../scenario/content-text.ts";
 import { beginPlay } from "../play/play.ts";
+import { endTrial } from "../fuzz/written/outcome.ts";
+import { dropBystanders } from "../fuzz/written/shrinker.ts";
+import { loadScript, type Content } from "../fuzz/written/trial.ts";
+import { bareReport, exceptionReport, playerOf } from "./player.ts";
 import { aim } from "./aim.ts";
 import { findCause, kindsOf, type Cause } from "./causes.ts";
 import { countsOfRun } from "./counts.ts";
@@ -44,7 +48,8 @@ export interface SeedOrder {
 }
 
 export interface SeedResult {
-  readonly topic: Topic;
+  /** `around` stands for random faults around a written scenario. */
+  readonly topic: Topic | "around";
   /** The sums that counts.ts names. */
   readonly counts: Coverage;
   /** The cells of the coverage table that the runs have met. */
@@ -74,7 +79,7 @@ interface Played {
 }
 
 /** Shrinking ends after so long with what it has. Otherwise its seed would count as hung, and hide the violation. */
-const shrinkMs = 240_000;
+export const shrinkMs = 240_000;
 
 const timelessHost: SeedHost = { nowMs: () => 0, isStopped: () => false };
 
@@ -146,6 +151,7 @@ function playOnce(scenario: Scenario, { seed, inBytes, realCrypto = false }: See
       // A broken bolt may write for ever, and its run would then count as hung and hide the violation.
       failsFast: true,
       keepRecords: 0,
+      skipsByteCounts: true,
       onRequest: (bolt, request, atUs) => {
         const phase = phaseOf(request);
         if (phase !== undefined) moments.push({ phase, bolt, atUs });
@@ -160,34 +166,13 @@ function playOnce(scenario: Scenario, { seed, inBytes, realCrypto = false }: See
     return { moments, reached: reachedIn(verdict.run, covered), counts: countsOfRun(playing.run), report };
   } catch (caught) {
     // An exception is a finding like any other: a shard that ended here could never be resumed.
-    // Its stack comes second, because the first text decides which failures count as the same.
-    const stack = inspect(caught).split("\n").slice(1).join(" ").replace(/\s+/gu, " ").trim();
     return {
       moments,
       reached: [],
       counts: { scenarios: 1 },
-      report: bareReport(scenario, seed, "exception", String(caught), stack),
+      report: exceptionReport(scenario, seed, caught),
     };
   }
-}
-
-/** The report of a history, or of a run that reached no verdict. */
-function bareReport({ name }: Pick<Scenario, "name">, seed: number, oracle: string, ...texts: string[]): RunReport {
-  const violations = texts.filter((text) => text !== "").map((text) => ({ oracle, atUs: 0, event: 0, bolt: "", text }));
-  return reportOf(
-    "",
-    {
-      scenario: name,
-      seed,
-      ok: violations.length === 0,
-      violations,
-      refusals: [],
-      events: 0,
-      simulatedMs: 0,
-      fingerprint: "",
-    },
-    0,
-  );
 }
 
 /** Finds the cause of a failed run among the known ones, or else shrinks its scenario to a new cause. */
@@ -203,27 +188,38 @@ async function judge(
   if (known !== undefined) return { failure: { ...known, ...onceIn(generated) }, report, shrunk: null };
   let shrunk = report;
   const untilMs = host.nowMs() + shrinkMs;
+  const isStopped = (): boolean => host.isStopped() || host.nowMs() > untilMs;
   const small = await shrink(generated, (smaller) => {
-    const scenario = host.isStopped() || host.nowMs() > untilMs ? null : loadShrunk(smaller);
+    const scenario = isStopped() ? null : loadShrunk(smaller);
     const tried = scenario === null ? null : playOnce(scenario, order, host).report;
     if (tried !== null && failureKeyOf(tried.violations) === key) shrunk = tried;
     return Promise.resolve(shrunk === tried);
   });
+  const script = isStopped() ? null : loadScript(fileContent(small));
+  const mode = { bytes: order.inBytes, realCrypto: order.realCrypto === true, failFast: true };
+  const player = playerOf(mode, () => host.nowMs());
+  const bare = script === null ? null : dropBystanders(endTrial(script, player(script)), { player, isStopped });
+  shrunk = bare?.result ?? shrunk;
   const { oracle, text } = required(shrunk.violations[0], "a failed run has no violation");
   const failsAlike = (other: Scenario): boolean => failureKeyOf(playOnce(other, order, host).report.violations) === key;
   const isMixed = order.topic === "releases" && !host.isStopped();
   const origin = isMixed ? originOf(loadGenerated(small), failsAlike) : undefined;
-  const cause = newCause({ key, message: `${oracleText(oracle)}: ${text}` }, small, origin);
+  const cause = newCause({ key, message: `${oracleText(oracle)}: ${text}` }, small, origin, bare?.script.content);
   return { failure: host.isStopped() ? { ...cause, is_partly_shrunk: true } : cause, report, shrunk };
 }
 
-function newCause(failure: Pick<Cause, "key" | "message">, generated: GeneratedScenario, remark?: string): Cause {
+function newCause(
+  failure: Pick<Cause, "key" | "message">,
+  generated: GeneratedScenario,
+  remark?: string,
+  content?: Content,
+): Cause {
   const file = `fuzz-${generated.about}-${generated.seed}.yaml`;
   return {
     ...failure,
     needs: kindsOf(generated),
     file,
-    scenario: scenarioText(generated, remark),
+    scenario: scenarioText(generated, remark, content),
     ...onceIn(generated),
   };
 }

@@ -1,5 +1,6 @@
 /** A thread that plays the seeds of `playSeeds`. */
 import { workerData } from "node:worker_threads";
+import { playAround, type AroundOrder } from "../campaign/play-around.ts";
 import { playSeed, type SeedOrder } from "../campaign/play-seed.ts";
 import { serveOrders } from "./threads.ts";
 
@@ -7,4 +8,4 @@ import { serveOrders } from "./threads.ts";
 const stopFlag = workerData as Int32Array;
 const host = { nowMs: () => performance.now(), isStopped: () => Atomics.load(stopFlag, 0) === 1 };
 
-serveOrders((order: SeedOrder) => playSeed(order, host));
+serveOrders((order: SeedOrder | AroundOrder) => ("around" in order ? playAround(order, host) : playSeed(order, host)));

@@ -1,6 +1,6 @@
 /**
- * `vigosim fuzz`: plays random scenarios of one topic, for some seeds or for some minutes. On a signal it reports its
- * findings before it ends: a failure may have taken all night.
+ * `vigosim fuzz`: plays random scenarios of one topic, or random faults around written scenarios, for some seeds or for
+ * some minutes. On a signal it reports its findings before it ends: a failure may have taken all night.
  */
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
@@ -10,15 +10,22 @@ import { decodeText } from "../../src/adapters/input/text.ts";
 import { countText } from "../../src/adapters/wording/amount-text.ts";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
 import { readYaml } from "../../src/adapters/yaml/read-yaml.ts";
-import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
+import { quoted, sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import { figuresOf, type Figures } from "../campaign/counts.ts";
 import { addCoverage, type Coverage } from "../campaign/coverage.ts";
 import { historyReport } from "../campaign/play-seed.ts";
 import { limitationsIn } from "../campaign/reach.ts";
 import { historyFileSchema, judgeHistory } from "../fuzz/convergence/histories.ts";
 import { allTopics, type Topic } from "../fuzz/topics.ts";
+import type { WrittenFile } from "../campaign/play-around.ts";
+import { refuse } from "../host/failures.ts";
+import { openScenarios } from "../host/files.ts";
+import type { RunTimeline } from "../report/timeline.ts";
+import { openFiles, writtenFiles } from "./fuzz-files.ts";
+import { playOrder } from "./play-order.ts";
+import { addShrink } from "./shrink-command.ts";
 import { canWrite } from "../host/out-file.ts";
-import { linesOf } from "../report/verdict-text.ts";
+import { linesOf, type RunReport } from "../report/verdict-text.ts";
 import { assertionsText, failureText, figuresText, tierLines } from "./campaign-text.ts";
 import { canPlayTopics } from "./earlier-release.ts";
 import { format, interval, minutes, whole, workers, type Interval } from "./option-values.ts";
@@ -41,6 +48,13 @@ interface FuzzSummary extends Figures {
   readonly first_seed: number;
   readonly seeds: number;
   readonly limitations: Coverage;
+}
+
+interface AroundSummary extends Pick<FuzzSummary, "first_seed" | "seeds" | "limitations"> {
+  readonly files: number;
+  readonly runs: number;
+  readonly added_faults: number;
+  readonly repeated_orders: number;
 }
 
 const topicTexts: Readonly<Record<Topic, string>> = {
@@ -77,7 +91,11 @@ const topicTexts: Readonly<Record<Topic, string>> = {
 export function addFuzz(root: Command): void {
   root
     .command("fuzz")
-    .description("Play random scenarios, and shrink those that fail. Exit 0: all passed, 1: one failed, or none ran.")
+    .description(
+      "Play random scenarios, or add random faults to yours, and shrink those that fail. " +
+        "Exit 0: all passed, 1: one failed, or none ran.",
+    )
+    .argument("[file...]", "scenario files, or folders of them, to which random faults are added")
     .addOption(new Option("--about <topic>", "what happens in them").choices(allTopics).default("all"))
     .option("--minutes <m>", "play for so long, with fresh seeds unless some are given", minutes)
     .option("--seed <n>", "play this seed; with --minutes, begin at it", whole)
@@ -91,6 +109,7 @@ export function addFuzz(root: Command): void {
     )
     .option("--out <folder>", "where scenarios that failed are written", ".")
     .option("--junit <file>", "write a JUnit report")
+    .option("--report <file>", "write an HTML page: verdicts, and the story of each scenario that was shrunk")
     .option("--assertions", "print how often each conditional assertion was judged and skipped", false)
     .option("--bytes", "encode, verify and decode on every hop", false)
     .option("--real-crypto", "Ed25519 instead of stand-in signatures", false)
@@ -102,6 +121,9 @@ export function addFuzz(root: Command): void {
 A seed decides the whole scenario: who joins, leaves, dies and is cut off, and when. A scenario that fails is shrunk to
 the steps that it needs to fail, and written to a file. Later seeds that fail for the same cause name that file.
 
+With files, each seed adds up to four ordinary faults to each file, near its steps. An order that they spoil is given
+again. The oracles judge the run, and so do the expectations of the file that say despite_faults: true.
+
 A failure is a bug in the bolts or in an oracle. In the broad topics a fresh seed now and then finds one that your
 change did not cause, so let a pull request depend only on convergence or on fixed seeds.
 
@@ -110,34 +132,48 @@ ${allTopics.map((topic) => `  ${topic.padEnd(12)} ${topicTexts[topic]}`).join("\
 In each of them bolts also crash, stand still, and are cut off from each other.
 
 Examples:
+  vigosim fuzz outage.yaml --seeds 1..200 --out failures
   vigosim fuzz --about convergence --minutes 2
   vigosim fuzz --about membership --seeds 1..1000 --jobs 4 --out failures --junit fuzz.xml
   vigosim fuzz --seed 17                 then: vigosim run fuzz-all-17.yaml --report fuzz.html`,
     )
-    .action(async (options: FuzzOptions) => {
-      if (options.history !== undefined) replayHistory(options.history, options);
-      else if (canWrite(options) && canPlayTopics([options.about])) await fuzz(options);
+    .action(async (paths: string[], options: FuzzOptions, command: Command) => {
+      const misfit = ["about", "history", "assertions"].find((name) => command.getOptionValueSource(name) === "cli");
+      if (paths.length > 0 && misfit !== undefined) {
+        const message = `The option --${misfit} is for random scenarios, and does not go with files.`;
+        return refuse({ code: "USAGE_INVALID", message, next: "leave out the option or the files" });
+      }
+      if (options.history !== undefined) return replayHistory(options.history, options);
+      const files = paths.length === 0 ? [] : openFiles(paths);
+      if (files === null || !canWrite(options) || !canWriteAll([options.report])) return;
+      if (canPlayTopics([options.about])) await fuzz(files.map(writtenFiles(options.out)), options);
     });
+  addShrink(root);
 }
 
-async function fuzz(options: FuzzOptions): Promise<void> {
+/** Without files it plays the random scenarios of the topic. */
+async function fuzz(files: readonly WrittenFile[], options: FuzzOptions): Promise<void> {
   const { about: topic, out } = options;
   const isTimed = options.minutes !== undefined;
   const { jobs = isTimed ? availableParallelism() : 1 } = options;
   const [from, to] = seedsOf(options);
   function* seeds(): Generator<Seed> {
-    for (let seed = from; seed <= to; seed++) yield { topic, seed, aimBy: null };
+    for (let seed = from; seed <= to; seed++) {
+      if (files.length === 0) yield { topic, seed, aimBy: null };
+      for (const around of files) yield { around, seed };
+    }
   }
   const stop = watchSignals();
   if (options.minutes !== undefined) {
     const budget = `${countText(options.minutes, "minute")} with ${countText(jobs, "job")}`;
-    process.stderr.write(`Fuzzing ${topic} for ${budget}, from seed ${from}.\n`);
+    const subject = files.length === 0 ? topic : `around ${countText(files.length, "file")}`;
+    process.stderr.write(`Fuzzing ${subject} for ${budget}, from seed ${from}.\n`);
   }
   const output = new RunOutput(options);
   const counts: Coverage = {};
   const reached: Coverage = {};
   let played = 0;
-  const search = { ...options, jobs, stop, count: to - from + 1, printsEach: !isTimed };
+  const search = { ...options, jobs, stop, count: (to - from + 1) * Math.max(1, files.length), printsEach: !isTimed };
   for await (const result of playSeeds(seeds(), search)) {
     const { report, shrunk, failure, first } = result;
     played++;
@@ -154,16 +190,53 @@ async function fuzz(options: FuzzOptions): Promise<void> {
       );
     } else {
       const run = { ...(first === failure ? (shrunk ?? report) : report), file: join(out, first.file) };
-      output.add({ report: run, timeline: null }, isTimed && first !== failure ? "" : failureText(run, first, options));
+      const isShown = first === failure && options.report !== undefined && output.hasRoomForTimeline();
+      const timeline = isShown ? timelineOf(run, options) : null;
+      const isCutShort = files.length > 0 && first.is_partly_shrunk === true;
+      const advice = isCutShort
+        ? `\n      shrinking was cut short; to finish it: vigosim shrink ${quoted(run.file)}`
+        : "";
+      output.add(
+        { report: run, timeline },
+        isTimed && first !== failure ? "" : failureText(run, first, options) + advice,
+      );
     }
   }
-  const summary = { first_seed: from, seeds: played, ...figuresOf(counts), limitations: limitationsIn(reached) };
+  const limitations = limitationsIn(reached);
+  const summary: FuzzSummary | AroundSummary =
+    files.length === 0
+      ? { first_seed: from, seeds: played, ...figuresOf(counts), limitations }
+      : {
+          first_seed: from,
+          seeds: Math.ceil(played / files.length),
+          files: files.length,
+          runs: played,
+          added_faults: counts["added faults"] ?? 0,
+          repeated_orders: counts["repeated orders"] ?? 0,
+          limitations,
+        };
   if (played === 0) {
     process.stderr.write("No seed was played: give it more minutes.\n");
     process.exitCode = 1;
-  } else if (options.output === "text") printSummary(summary, options);
+  } else if (options.output === "text") {
+    if ("added_faults" in summary) process.stdout.write(aroundText(summary));
+    else printSummary(summary, options);
+  }
   output.finish({ summary });
   dieOfSignal(stop);
+}
+
+/** Plays the saved file of a failure again, for a report. A history of the roster and a run without a verdict have no story. */
+function timelineOf({ file, seed, violations }: RunReport, { bytes, realCrypto }: FuzzOptions): RunTimeline | null {
+  if (violations.some(({ oracle }) => oracle === "exception" || oracle === "lost")) return null;
+  const { files } = openScenarios([file]);
+  const order = { file: 0, seed, traceTo: null, timeline: "always" } as const;
+  return files.length === 0 ? null : playOrder(files, order, { bytes, realCrypto, failFast: true }).timeline;
+}
+
+function aroundText({ first_seed: from, seeds, files, added_faults, repeated_orders }: AroundSummary): string {
+  const added = `${countText(added_faults, "fault")} added, ${countText(repeated_orders, "order")} given again`;
+  return `played: --seeds ${from}..${from + seeds - 1} around ${countText(files, "file")}; ${added}\n`;
 }
 
 function printSummary(summary: FuzzSummary, { about, assertions, minutes: budget }: FuzzOptions): void {

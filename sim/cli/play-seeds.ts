@@ -6,13 +6,15 @@ import { randomInt } from "node:crypto";
 import { join } from "node:path";
 import { countText } from "../../src/adapters/wording/amount-text.ts";
 import { findCause, type Cause } from "../campaign/causes.ts";
+import { lostAround, type AroundOrder } from "../campaign/play-around.ts";
 import { lostSeed, type SeedOrder, type SeedResult } from "../campaign/play-seed.ts";
 import { unwrittenText, writePieces } from "../host/out-file.ts";
 import { spanText } from "../report/verdict-text.ts";
 import { progressEveryMs, withProgress } from "./progress.ts";
 import { hangMs, inThreads, LostOrder } from "./threads.ts";
 
-export type Seed = Pick<SeedOrder, "topic" | "seed" | "aimBy">;
+/** A random scenario of a topic, or random faults around a written one. */
+export type Seed = Pick<SeedOrder, "topic" | "seed" | "aimBy"> | Pick<AroundOrder, "around" | "seed">;
 
 export interface Search {
   readonly jobs: number;
@@ -61,7 +63,7 @@ export async function* playSeeds(seeds: Iterable<Seed>, search: Search): AsyncGe
     failed++;
     firstOfCause(known, failure);
   };
-  function* orders(): Generator<SeedOrder> {
+  function* orders(): Generator<SeedOrder | AroundOrder> {
     for (const seed of seeds) {
       if (isOver()) return;
       yield { ...seed, inBytes, realCrypto, known };
@@ -85,7 +87,7 @@ export async function* playSeeds(seeds: Iterable<Seed>, search: Search): AsyncGe
   };
   const timers = [setInterval(showProgress, progressEveryMs), setInterval(watchTheEnd, tickMs)];
 
-  const supervision = { afterMs: slowness * hangMs, giveUp: giveUp.signal, resultOf: lostSeed, onResult };
+  const supervision = { afterMs: slowness * hangMs, giveUp: giveUp.signal, resultOf: lostResult, onResult };
   const results = inThreads(new URL("./campaign-worker.js", import.meta.url), stopFlag, orders(), jobs, supervision);
   try {
     for await (const result of withProgress(results, barLength, !printsEach)) {
@@ -98,6 +100,10 @@ export async function* playSeeds(seeds: Iterable<Seed>, search: Search): AsyncGe
   } finally {
     for (const timer of timers) clearInterval(timer);
   }
+}
+
+function lostResult(order: SeedOrder | AroundOrder, why: string): SeedResult {
+  return "around" in order ? lostAround(order, why) : lostSeed(order, why);
 }
 
 /** The entry of the list that has the same cause. Without one, the failure becomes that entry. */

@@ -24,9 +24,10 @@ export class Actors {
   /** For each bolt, the last time that its disk was lost or restored from a backup. */
   readonly diskLostMs = new Map<string, number>();
 
-  constructor(members: number, spares: number, anchor: number) {
+  /** The servers are b1, b2 and so on, unless `names` are given. */
+  constructor(members: number, spares: number, anchor: number, names: readonly string[] = []) {
     this.servers = Array.from({ length: members + spares }, (_, at) => {
-      return { name: `b${at + 1}`, phase: at < members ? "member" : "out", sinceMs: 0, busyUntilMs: 0 };
+      return { name: names[at] ?? `b${at + 1}`, phase: at < members ? "member" : "out", sinceMs: 0, busyUntilMs: 0 };
     });
     this.anchor = required(this.servers[anchor], "the anchor is not one of the members");
   }

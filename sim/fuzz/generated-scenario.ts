@@ -2,6 +2,7 @@
  * Generates a random scenario from a seed: a world comes about, events follow, and at the end all faults are over and
  * an operator repairs what needs him and takes the spanner through an exercise.
  */
+import type { z } from "zod";
 import { parseDuration } from "../../src/adapters/yaml/units.ts";
 import { contentText } from "../scenario/content-text.ts";
 import { scenarioSchema, type Scenario } from "../scenario/grammar.ts";
@@ -230,12 +231,12 @@ function repairs({ eventGroups, faultsMs, activates }: GeneratedScenario, bolts:
  * After two failures of its disk a bolt waits a minute before it restarts (SV-33), and its agents are told to wait half
  * a minute. News then takes up to eight heartbeats, and an agent finds its bolt within four check-ins.
  */
-function settleMs(bolts: BoltSettings): number {
+export function settleMs(bolts: BoltSettings): number {
   return 90_000 + 8 * longestMs(bolts, "tier1") + 4 * longestMs(bolts, "checkin");
 }
 
 /** The scenario as plain data, in the form of a file. */
-export function fileContent(generated: GeneratedScenario): object {
+export function fileContent(generated: GeneratedScenario): z.input<typeof scenarioSchema> {
   const { about, seed, servers, members, eventGroups: groups } = generated;
   const bolts = merged(generated);
   const isSingle = members === 1 && bolts.each?.["b1"]?.standalone === true;
@@ -257,12 +258,15 @@ export function fileContent(generated: GeneratedScenario): object {
   };
 }
 
-/** The text of a scenario file that plays the same run. `remark` is a further line of its comment. */
-export function scenarioText(generated: GeneratedScenario, remark?: string): string {
+/**
+ * The text of a scenario file that plays the same run, or that has the smaller `content`. `remark` is a further line of
+ * its comment.
+ */
+export function scenarioText(generated: GeneratedScenario, remark?: string, content = fileContent(generated)): string {
   const { about, seed } = generated;
   const aimed = generated.isAimed === true ? ", with one more fault by vigosim campaign" : "";
   const madeBy = `Made by: vigosim fuzz --about ${about} --seed ${seed}${aimed}`;
-  return contentText(fileContent(generated), remark === undefined ? madeBy : `${madeBy}\n ${remark}`);
+  return contentText(content, remark === undefined ? madeBy : `${madeBy}\n ${remark}`);
 }
 
 /** Loads it with all checks of a file. Null when it is invalid: shrinking may remove a step that another refers to. */

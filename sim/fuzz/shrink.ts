@@ -41,6 +41,11 @@ export function* shrinking(generated: GeneratedScenario): Attempts<GeneratedScen
       if (size <= 1 && kept[list].length === before) return;
     }
   }
+  const { lastingFault, ...healed } = generated;
+  if (lastingFault !== undefined && !(yield* keepIfFailing(healed))) {
+    for (const timed of lastingFault)
+      yield* keepIfFailing({ ...kept, lastingFault: (kept.lastingFault ?? []).filter((one) => one !== timed) });
+  }
   for (const list of ["eventGroups", "runSettings", "settings", "eventGroups"] as const) yield* thinOut(list);
   for (const timed of kept.eventGroups.filter(({ length }) => length > 1).flat()) {
     if (timed.atMs >= kept.faultsMs[1]) continue;
@@ -58,8 +63,8 @@ function withoutLast(generated: GeneratedScenario): GeneratedScenario {
   return { ...generated, servers, members: Math.min(generated.members, servers) };
 }
 
-function serversNamed({ eventGroups, shaping }: GeneratedScenario): number {
-  const named = JSON.stringify([eventGroups, shaping]).matchAll(/\bb(\d+)\b/gu);
+function serversNamed({ eventGroups, lastingFault, shaping }: GeneratedScenario): number {
+  const named = JSON.stringify([eventGroups, lastingFault, shaping]).matchAll(/\bb(\d+)\b/gu);
   return Math.max(1, ...Array.from(named, ([, number]) => Number(number)));
 }
 

@@ -1,18 +1,22 @@
 /** The tiers of the fault model (docs/reference/promises.md): how many disasters a random scenario may hold. */
 import { traitsOf } from "../scenario/fault-forms.ts";
+import type { ScenarioEvent } from "../scenario/grammar.ts";
 import type { EventGroup, EventInput } from "./event-group.ts";
 import type { ScenarioRandom } from "./scenario-random.ts";
 
 export type Tier = "ordinary" | "disaster" | "pile-up" | "mixed";
 
-function isDisaster(event: EventInput): boolean {
+function isDisaster(event: EventInput | ScenarioEvent): boolean {
   if ("fault" in event) return traitsOf(event.fault).isDisaster === true;
   return event.do === "restore" || event.do === "lose-files" || event.do === "tamper-journal";
 }
 
-/** A cut is the answer to a theft, and so stands for one. Two bolts that remove each other are a pile-up. */
 export function disastersIn(group: EventGroup): number {
-  const events = group.map(({ event }) => event);
+  return disastersAmong(group.map(({ event }) => event));
+}
+
+/** A cut is the answer to a theft, and so stands for one. Two bolts that remove each other are a pile-up. */
+export function disastersAmong(events: readonly (EventInput | ScenarioEvent)[]): number {
   const removals = events.filter((event) => "do" in event && (event.do === "remove" || event.do === "remove-signed"));
   const isMutual = removals.some(
     (one) => one.on !== one.bolt && removals.some(({ on, bolt }) => on === one.bolt && bolt === one.on),

@@ -1,6 +1,6 @@
 /**
  * Random scenarios as an arbitrary of fast-check. It is built from the classes of the user's own fast-check, so the
- * package contains none, and it shrinks as `vigosim fuzz` does.
+ * package contains none, and it shrinks by the same groups of steps as `vigosim fuzz`.
  */
 import type * as FastCheck from "fast-check";
 import { z } from "zod";

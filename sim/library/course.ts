@@ -47,6 +47,10 @@ export class Course {
     this.playing = this.#begin();
   }
 
+  get isFinished(): boolean {
+    return this.#finishedUs !== null;
+  }
+
   get nowUs(): number {
     return this.#finishedUs ?? this.playing.run.world.loop.nowUs;
   }

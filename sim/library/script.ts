@@ -1,13 +1,12 @@
 /** Checks the scenarios of the library's users, which are plain data in the form of a scenario file. */
-import { readFileSync, statSync } from "node:fs";
-import { dirname, resolve } from "node:path";
-import { parse } from "yaml";
+import { statSync } from "node:fs";
 import { z } from "zod";
-import { decodeText } from "../../src/adapters/input/text.ts";
 import type { Problem } from "../../src/adapters/yaml/problem.ts";
 import { required } from "../../src/core/kernel/assert.ts";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import { errorCode } from "../host/failures.ts";
+import { withIds } from "../fuzz/written/trial.ts";
+import { contentOfFile } from "../host/file-content.ts";
 import { openScenarios } from "../host/files.ts";
 import type { Scenario as LoadedScenario } from "../scenario/grammar.ts";
 import { loadScenarioContent } from "../scenario/load.ts";
@@ -39,12 +38,8 @@ export function scriptOf(given: unknown, added = ""): Script {
     ({ path }) => path.startsWith(`${added}.`) && /\.(?:check|refused|is)$/u.test(path),
   );
   if (mistakes.length > 0) throw refusalOf(mistakes);
-  // No id of a file has a space.
-  const steps = loaded.scenario.steps.map((event, at) =>
-    "do" in event && event.id === undefined ? { ...event, id: `step ${at}` } : event,
-  );
   // The type is generated from the schema that the content has just passed.
-  return { content: content as Scenario, scenario: { ...loaded.scenario, steps }, warnings: loaded.warnings };
+  return { content: content as Scenario, scenario: withIds(loaded.scenario), warnings: loaded.warnings };
 }
 
 function without(start: string, path: string): string {
@@ -73,11 +68,8 @@ export function readContent(given: unknown): Scenario {
       throw wrongCall(`${sanitizeForTerminal(file, 300)} is a folder.`, "name one of its files");
     const { files, problems } = openScenarios([file]);
     if (problems.length > 0) throw invalid(problems);
-    const { file: path, scenario } = required(files[0], "a file has no problem and no scenario");
-    const { folders, stacks_in: place } = scenario;
-    // It has passed the schema. A key without a value counts as not given.
-    const content = parse(decodeText(readFileSync(path)).text, (_, value: unknown) => value ?? undefined) as Scenario;
-    return (folders ?? place) === undefined ? content : { ...content, stacks_in: resolve(dirname(path), place ?? ".") };
+    // The type is generated from the schema that the file has passed.
+    return contentOfFile(required(files[0], "a file has no problem and no scenario")) as Scenario;
   } catch (caught) {
     if (!(caught instanceof Error && "syscall" in caught)) throw caught;
     const message = `${sanitizeForTerminal(file, 300)} cannot be read (${errorCode(caught)}).`;

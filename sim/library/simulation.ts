@@ -35,6 +35,11 @@ const untimed = z.looseObject({
 const answerWithinUs = 60_000_000;
 
 export function startSimulation(scenario: Scenario, options: Options = {}): Simulation {
+  return beginSimulation(scenario, options).simulation;
+}
+
+/** Also returns the course, which users do not see. */
+export function beginSimulation(scenario: unknown, options: Options): { simulation: Simulation; course: Course } {
   const { seed, bytes, realCrypto, strict, failOnLimitations } = argument("options", optionsSchema, options);
   const given = scriptOf(scenario);
   const chosen = { seed: seed ?? given.scenario.seed, ...(bytes !== undefined && { bytes }) };
@@ -50,7 +55,7 @@ export function startSimulation(scenario: Scenario, options: Options = {}): Simu
   });
   const simulation = simulationOf(new Stepper(course));
   synchronous("The function setup", options.setup?.(simulation));
-  return simulation;
+  return { simulation, course };
 }
 
 /** Checks the arguments, and hides all that is not promised. */

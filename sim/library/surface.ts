@@ -201,6 +201,8 @@ export interface FuzzOptions extends Omit<Options, "seed" | "strict"> {
   readonly about?: Topic;
   /** The first and the last seed; 1 and 20 unless given. */
   readonly seeds?: readonly [first: number, last: number];
+  /** A scenario to which each seed adds random faults, as in `vigosim fuzz FILE`. It takes the place of `about`. */
+  readonly around?: Scenario;
 }
 
 export interface FuzzResult {
@@ -211,6 +213,13 @@ export interface FuzzResult {
   readonly summary: string;
   /** `scenario` is the shrunk one, and `result` what `play` makes of it with the same options. */
   readonly failure: { readonly seed: number; readonly scenario: Scenario; readonly result: Result } | null;
+}
+
+export interface ShrinkResult {
+  /** The smallest scenario found that fails for the same cause, with its seed. One that passes keeps all its steps. */
+  readonly scenario: Scenario;
+  /** What `play` makes of it with the same options. */
+  readonly result: Result;
 }
 
 /** A change to the code of the library. */

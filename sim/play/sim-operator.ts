@@ -14,6 +14,8 @@ import { compareAnswers } from "./answers.ts";
 import { applyFault } from "./apply-fault.ts";
 import { agentsOf } from "../scenario/hostnames.ts";
 import { codeOf, type OperatorAnswer, type ScenarioRun } from "./scenario-run.ts";
+import { stepRequestsOf, type StepRequest } from "./step-requests.ts";
+import { orderIn } from "../world/orders.ts";
 import { sitesOf } from "../scenario/sites.ts";
 import { endpointOf, renameSettings } from "../scenario/steps/agent-settings.ts";
 import type { HeldInvite, HeldToken, SettingChange, Simulator } from "../scenario/steps/operator.ts";
@@ -22,15 +24,17 @@ const dayMs = 86_400_000;
 /** How long `vigo rename` and `vigo enroll --again` try. */
 const commandUs = 60_000_000;
 
-export function simOperator(run: ScenarioRun): Simulator {
+/** `stepId`: the id of the step that is played, under which also its requests without an id are recorded. */
+export function simOperator(run: ScenarioRun, stepId?: string): Simulator {
   const { world, stepStates } = run;
+  const ask = askFor(run, stepId);
   return {
     world,
     folders: run.scenario.folders,
-    simulator: () => simOperator(run),
+    simulator: () => simOperator(run, stepId),
     server: (name) => run.bolt(name),
     ask: (on, id, request, onAnswer) =>
-      ask(run, on, id, request, (answer) => {
+      ask(on, id, request, (answer) => {
         if (answer.type !== "no process") onAnswer?.(answer);
       }),
     state<State>(make: () => State): State {
@@ -45,11 +49,11 @@ export function simOperator(run: ScenarioRun): Simulator {
       const { tier1Us, tier2Us } = process.config;
       const config = { ...process.config, ...intervals };
       if (!run.dryRuns.isOnly()) process.config = config;
-      ask(run, server, id, reconfigure(config), (answer) => {
+      ask(server, id, reconfigure(config), (answer) => {
         if (answer.type === "refused") process.config = { ...process.config, tier1Us, tier2Us };
       });
     },
-    installLicense: (server, id, license) => reload(run, server, id, { ...run.bolt(server).config, license }),
+    installLicense: (server, id, license) => reload(run, ask, server, id, { ...run.bolt(server).config, license }),
     repeatRenames: () => repeatRenames(run),
     cause(fault) {
       run.model.onEvent(fault);
@@ -61,9 +65,9 @@ export function simOperator(run: ScenarioRun): Simulator {
     keyOf: (server) => run.bolt(server).id,
     machines: (pattern) => agentsOf(run, pattern),
     after: (delayUs, action) => world.at(world.loop.nowUs + delayUs, run.dryRuns.keeping(action)),
-    recordAnswer: (id, word) => run.recordAnswer(id, word),
+    recordAnswer: (id, word) => answerUnasked(run, id, word),
     give(on, id, { request }) {
-      ask(run, on, id, request, (answer) => {
+      ask(on, id, request, (answer) => {
         if (answer.type !== "founded" || answer.recoveryKey === null || answer.recoverySeed === null) return;
         run.recovery = { publicKey: answer.recoveryKey, seed: answer.recoverySeed };
       });
@@ -71,13 +75,13 @@ export function simOperator(run: ScenarioRun): Simulator {
     invite(on, ttl, joiner, { id, onResult }) {
       const server = joiner === undefined ? null : run.bolt(joiner);
       const bound = server && { key: server.id, name: server.config.name, patterns: server.config.patterns };
-      ask(run, on, id, { type: "invite", ttlMs: toMs(ttl), bound, dryRun: false }, (answer) => {
+      ask(on, id, { type: "invite", ttlMs: toMs(ttl), bound, dryRun: false }, (answer) => {
         if (answer.type !== "invited" || answer.bundle === null || answer.tokenSeed === null) return onResult(null);
-        onResult(heldInvite(run, answer.bundle, answer.tokenSeed));
+        onResult(heldInvite(run, ask, answer.bundle, answer.tokenSeed));
       });
     },
     createToken(on, pattern, count, { id, onResult }) {
-      ask(run, on, id, { type: "token-create", pattern, count, ttlMs: dayMs, dryRun: false }, (answer) => {
+      ask(on, id, { type: "token-create", pattern, count, ttlMs: dayMs, dryRun: false }, (answer) => {
         if (answer.type === "token-created" && answer.token !== null)
           onResult(heldToken(run, run.bolt(on), answer.token));
       });
@@ -85,13 +89,13 @@ export function simOperator(run: ScenarioRun): Simulator {
     consent(successor, leaver, { id, onResult }) {
       const leaving = run.bolt(leaver);
       const genesis = leaving.bolt()?.roster.view().genesis ?? null;
-      if (genesis === null) return run.recordAnswer(id, "no process");
+      if (genesis === null) return answerUnasked(run, id, "no process");
       run.ask(run.bolt(successor), { type: "consent", genesis, leaver: leaving.id }, (answer) => {
         if (answer.type === "consent") onResult({ key: answer.key, consent: answer.consent });
-        else run.recordAnswer(id, codeOf(answer));
+        else answerUnasked(run, id, codeOf(answer));
       });
     },
-    reload: (server, id, change) => reload(run, server, id, changed(run.bolt(server), change)),
+    reload: (server, id, change) => reload(run, ask, server, id, changed(run.bolt(server), change)),
     compareAnswers: (on, id, source) => compareAnswers(run, run.bolt(on), source, (word) => run.recordAnswer(id, word)),
     start: (server) => run.bolt(server).start(),
     grow: (server) => run.bolt(server).enterSpannerMode(),
@@ -104,25 +108,52 @@ export function simOperator(run: ScenarioRun): Simulator {
   };
 }
 
-function ask(
-  run: ScenarioRun,
-  on: string,
-  id: string | undefined,
-  request: AdminRequest,
-  onAnswer?: (answer: OperatorAnswer) => void,
-): void {
-  run.ask(run.bolt(on), request, (answer) => {
-    run.recordAnswer(id, answer.type === "envoys" && !answer.complete ? "partial" : codeOf(answer));
-    onAnswer?.(answer);
-  });
+/** Sends a request to the server `on`, and records its answer under `id`. */
+type Ask = (on: string, id: string | undefined, request: AdminRequest, then?: (answer: OperatorAnswer) => void) => void;
+
+function askFor(run: ScenarioRun, ownId: string | undefined): Ask {
+  return (on, id, request, then) => {
+    const { loop } = run.world;
+    const server = run.bolt(on);
+    const epoch = server.epoch();
+    const stepId = id ?? ownId;
+    const sent: StepRequest = {
+      stepId: stepId ?? "",
+      server: on,
+      atUs: loop.nowUs,
+      isOrder: orderIn(request)?.dryRun === false && !run.dryRuns.isOnly(),
+      isAlive: () => server.isUp() && server.epoch() === epoch,
+      answer: null,
+    };
+    if (stepId !== undefined) stepRequestsOf(run).push(sent);
+    run.ask(server, request, (answer) => {
+      const word = answer.type === "envoys" && !answer.complete ? "partial" : codeOf(answer);
+      sent.answer = {
+        word,
+        atUs: loop.nowUs,
+        row: "row" in answer && typeof answer.row === "string" ? answer.row : null,
+      };
+      run.recordAnswer(id, word);
+      then?.(answer);
+    });
+  };
 }
 
-function heldInvite(run: ScenarioRun, bundle: Bundle, tokenSeed: Secret): HeldInvite {
+/** Records the answer of a step that has not sent its order, as when the invite that it needs was never made. */
+function answerUnasked(run: ScenarioRun, stepId: string | undefined, word: string): void {
+  run.recordAnswer(stepId, word);
+  if (stepId === undefined) return;
+  const atUs = run.world.loop.nowUs;
+  const answer = { word, atUs, row: null };
+  stepRequestsOf(run).push({ stepId, server: "", atUs, isOrder: false, isAlive: () => false, answer });
+}
+
+function heldInvite(run: ScenarioRun, ask: Ask, bundle: Bundle, tokenSeed: Secret): HeldInvite {
   return {
     mint: bundle.mint,
     join(server, via, { id, onResult }) {
       const from = via.length === 0 ? bundle.addresses : run.bolts(via).flatMap(({ config }) => config.addresses.api);
-      ask(run, server, id, { type: "join", bundle, tokenSeed, from, linkLocal: false, dryRun: false }, (answer) => {
+      ask(server, id, { type: "join", bundle, tokenSeed, from, linkLocal: false, dryRun: false }, (answer) => {
         run.joinAnswers.set(server, codeOf(answer));
         onResult(codeOf(answer));
       });
@@ -194,9 +225,9 @@ function changed({ config, installed }: SimProcess, change: SettingChange): Bolt
 }
 
 /** Gives the process other settings, and passes them to its bolt. A dry run leaves the files as they are. */
-function reload(run: ScenarioRun, server: string, id: string | undefined, config: BoltConfig): void {
+function reload(run: ScenarioRun, ask: Ask, server: string, id: string | undefined, config: BoltConfig): void {
   if (!run.dryRuns.isOnly()) run.bolt(server).config = config;
-  ask(run, server, id, reconfigure(config));
+  ask(server, id, reconfigure(config));
 }
 
 function reconfigure(config: BoltConfig): AdminRequest {

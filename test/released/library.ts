@@ -108,10 +108,10 @@ export function libraryTests(installed: string): void {
     expect(examples["rollback.test.mjs"]?.split("\n").length).toBeLessThan(40);
     const node = project(installed, examples, ["fast-check", "@types/node"]);
     node(...strictly, "--module", "nodenext", "--types", "node", "--allowJs", "--checkJs", ...tests);
-    expect(node("--test", "--test-reporter=tap", ...tests)).toMatch(/^# pass 4$/mu);
+    expect(node("--test", "--test-reporter=tap", ...tests)).toMatch(/^# pass 6$/mu);
     const rewritten = Object.entries(examples).map(([name, text]) => [name, text.replace('"node:test"', '"vitest"')]);
     const withVitest = project(installed, Object.fromEntries(rewritten) as typeof examples, ["fast-check", "vitest"]);
-    expect(withVitest("node_modules/vitest/vitest.mjs", "run", "--no-isolate", "--maxWorkers=1")).toMatch(/4 passed/u);
+    expect(withVitest("node_modules/vitest/vitest.mjs", "run", "--no-isolate", "--maxWorkers=1")).toMatch(/6 passed/u);
   });
 
   test("the examples of the last release's manual are today's, or still have the right types and pass", () => {

@@ -9,6 +9,7 @@ import { foundText, levelText, type Found, type Level } from "../explore-all.ts"
 import { failureText } from "../campaign-text.ts";
 
 const suites = ["properties", "scenarios"] as const;
+const aroundName = "around the shipped ones";
 type Suite = (typeof suites)[number];
 
 /** A property test that has ended, as test/support/fuzz-reporter.ts sends it. */
@@ -58,7 +59,7 @@ export class Findings {
 
   /** A cause that fails many seeds is reported with the first. */
   addScenario({ topic, report, shrunk, failure, first }: PlayedSeed): void {
-    const one = this.#case("scenarios", "vigosim fuzz", topic, 1, report.wall_ms);
+    const one = this.#case("scenarios", "vigosim fuzz", topic === "around" ? aroundName : topic, 1, report.wall_ms);
     if (first === null) return;
     const text = failureText(shrunk ?? report, first, { out: this.#folder, bytes: false, launcher: "npx " });
     if (first === failure) fail(one, first.message, text, "");
@@ -86,7 +87,9 @@ export class Findings {
     const [values, scenarios] = suites.map((suite) => this.#tried(suite).toLocaleString("en-US"));
     const idle = suites.filter((suite) => this.#tried(suite) === 0);
     const advice = idle.length > 0 ? `No ${idle.join(" and no ")} came to an end: give it more minutes.\n` : "";
-    const tried = `properties with ${values} values, ${scenarios} scenarios of ${countText(this.#casesOf("scenarios").length, "topic")}`;
+    const topics = this.#casesOf("scenarios").filter(({ name }) => name !== aroundName);
+    const around = topics.length < this.#casesOf("scenarios").length ? ` and ${aroundName}` : "";
+    const tried = `properties with ${values} values, ${scenarios} scenarios of ${countText(topics.length, "topic")}${around}`;
     const explored = this.#level === null ? "" : `explored up to ${levelText(this.#level)}\n`;
     return `${explored}${advice}${this.#cases.size - failed} passed, ${failed} failed: ${tried}`;
   }

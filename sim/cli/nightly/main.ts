@@ -1,6 +1,7 @@
 /**
  * `npm run fuzz` looks for failures with fresh seeds, for as long as it is given (TI-23). Half of the cores run the
- * property tests over and over, and the others play random scenarios whose topics take turns. One more thread
+ * property tests over and over, and the others play random scenarios whose topics take turns with random faults
+ * around the scenarios that ship. One more thread
  * explores the histories of the roster, deeper than `vigosim explore` does by default. Each failure is printed at once
  * with a command that repeats it, and kept in a folder.
  */
@@ -20,6 +21,7 @@ import { tuneEngine } from "../engine-flags.ts";
 import { topFolder } from "../../host/files.ts";
 import { whyNoFolder, whyUnwritable } from "../../host/out-file.ts";
 import { freshSeed, playSeeds, type Seed } from "../play-seeds.ts";
+import { shippedInTurn } from "./shipped.ts";
 import { Findings, type PropertyResult } from "./findings.ts";
 
 const usage = "npm run fuzz -- [--minutes M] [--seed N] [--out DIR] [--junit FILE] [test file...]";
@@ -104,9 +106,16 @@ async function playScenarios({ findings, firstSeed, out, stop }: Search, jobs: n
   const topics: Topic[] = [...usualTopics, "convergence"];
   if (whyUnavailable() === null) topics.push("releases");
   function* seeds(): Generator<Seed> {
-    for (let seed = firstSeed; ; seed++) for (const topic of topics) yield { topic, seed, aimBy: null };
+    const shipped = shippedInTurn(firstSeed, out);
+    for (let seed = firstSeed; ; seed++) {
+      for (const topic of topics) yield { topic, seed, aimBy: null };
+      // A run around a written scenario costs a fraction of a random one.
+      for (let left = topics.length; left > 0; left--) yield shipped.next().value;
+    }
   }
-  process.stderr.write(`Fuzzing properties, and ${topics.length} topics from seed ${firstSeed}.\n`);
+  process.stderr.write(
+    `Fuzzing properties, ${topics.length} topics and the shipped scenarios from seed ${firstSeed}.\n`,
+  );
   try {
     for await (const played of playSeeds(seeds(), { out, jobs, stop, bytes: false })) findings.addScenario(played);
   } catch (error) {

@@ -15,7 +15,8 @@ import { on, simulatedStep, stepKind } from "./step.ts";
 const patterns = z.array(z.string().max(253)).max(64).describe("Hostname patterns.");
 
 const admitRetries = 12;
-const admitRetryUs = ofMs(5_000);
+/** How long the step `admit` waits before it tries again. */
+export const admitRetryUs = ofMs(5_000);
 const admitTtlUs = ofMs(86_400_000);
 /** Answers to a join after which asking again may help. */
 const retryable: ReadonlySet<string> = new Set<ErrorCode | "no process">([

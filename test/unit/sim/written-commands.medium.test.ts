@@ -1,0 +1,80 @@
+/** `vigosim fuzz FILE` and `vigosim shrink FILE`, as commands. */
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { root, runsOf, vigosim } from "../../support/run-vigosim.ts";
+import { tempFolder } from "../../support/temp-folder.ts";
+
+/** Writes a scenario that publishes a folder beside it. Its expectation says that it holds despite faults, and does not. */
+function scenarioIn(folder: string, ...more: string[]): string {
+  cpSync(join(root, "scenarios", "stacks", "v1"), join(folder, "mine", "v1"), { recursive: true });
+  const lines = [
+    "name: motd",
+    "bolts: {count: 2, tier1: 2s, checkin: 5s}",
+    "settle: 30s",
+    "expect:",
+    "  - {at: 40s, expect: {on: b1, gives: v1}, despite_faults: true}",
+    "steps:",
+    "  - {at: 0s, do: found, on: b1}",
+    "  - {at: 1s, do: admit, bolts: [b2], by: b1}",
+    "  - {at: 5s, do: enroll, on: b1, hostname: web1.b1.example.com}",
+    "  - {at: 10s, do: pin, on: b2, hostname: a.example.org, to: b2}",
+    "  - {at: 30s, do: publish, on: b2, stacks: v1}",
+    ...more.map((step) => `  - ${step}`),
+  ];
+  const file = join(folder, "mine", "My Motd.yaml");
+  writeFileSync(file, `${lines.join("\n")}\n`);
+  return file;
+}
+
+const cut = "{at: 29s, fault: isolate, bolts: [b2], until: 50s}";
+
+test("a failure around a file is saved in another folder, from which vigosim run replays it", async () => {
+  const folder = tempFolder();
+  const [out, junit, report] = ["failures", "fuzz.xml", "fuzz.html"].map((name) => join(folder, name));
+  const files = ["--out", `${out}`, "--junit", `${junit}`, "--report", `${report}`];
+  const fuzzed = await vigosim(["fuzz", scenarioIn(folder), "--seeds", "1..15", ...files, "-o", "json"]);
+  expect([fuzzed.code, JSON.parse(fuzzed.stdout)]).toMatchObject([1, { summary: { files: 1, seeds: 15, runs: 15 } }]);
+  const failed = runsOf(fuzzed).find(({ ok }) => !ok);
+  expect(failed?.file).toBe(join(`${out}`, `around-my-motd-${failed?.seed}.yaml`));
+  expect(readFileSync(`${failed?.file}`, "utf8")).toContain("stacks_in: ../mine\n");
+  const replayed = await vigosim(["run", `${failed?.file}`, "--fail-fast", "-o", "json"]);
+  expect(runsOf(replayed)).toMatchObject([{ fingerprint: failed?.fingerprint, violations: failed?.violations }]);
+  expect(readFileSync(`${junit}`, "utf8")).toContain('tests="15"');
+  expect(readFileSync(`${report}`, "utf8")).toContain("around-my-motd");
+});
+
+test("shrink writes a new file beside the scenario, and replaces none unless told to", async () => {
+  const file = scenarioIn(tempFolder(), cut);
+  const [text, small] = [readFileSync(file, "utf8"), file.replace(".yaml", ".shrunk.yaml")];
+  const shrunk = await vigosim(["shrink", file, "-o", "json"]);
+  const sizes = { file: small, before: { steps: 6 }, after: { steps: 4, servers: 2 }, complete: true };
+  expect([shrunk.code, JSON.parse(shrunk.stdout)]).toMatchObject([0, sizes]);
+  expect((await vigosim(["run", small])).stdout).toContain("does not hold then");
+  for (const out of [[], ["--out", file]]) {
+    const refused = await vigosim(["shrink", file, ...out]);
+    expect([refused.code, refused.stderr]).toEqual([2, expect.stringMatching(/FILE_NOT_WRITTEN.*--force/su)]);
+  }
+  expect(readFileSync(file, "utf8")).toBe(text);
+  writeFileSync(small, "");
+  expect((await vigosim(["shrink", file, "--force"])).stdout).toContain("Shrunk from 6 steps on 2 servers to 4 steps");
+  expect(readFileSync(small, "utf8")).toContain("fault: isolate");
+});
+
+test("shrink says that a scenario passes, and writes nothing", async () => {
+  const file = scenarioIn(tempFolder());
+  const { code, stdout } = await vigosim(["shrink", file]);
+  expect([code, stdout]).toEqual([1, expect.stringContaining("passes with seed 1, so there is nothing to shrink")]);
+  expect(existsSync(file.replace(".yaml", ".shrunk.yaml"))).toBe(false);
+});
+
+test.each([
+  [["fuzz", "missing.yaml"], "SCENARIO_MISSING"],
+  [["fuzz", "scenarios/gallery", "--about", "fleet"], "USAGE_INVALID"],
+  [["shrink", "missing.yaml"], "SCENARIO_MISSING"],
+  [["shrink", "scenarios/gallery"], "USAGE_INVALID"],
+])("%j is refused with %s", async (args, code) => {
+  const folder = tempFolder();
+  const ended = await vigosim([...args, "--out", join(folder, "out")]);
+  expect([ended.code, ended.stderr, readdirSync(folder)]).toEqual([2, expect.stringContaining(code), []]);
+});
