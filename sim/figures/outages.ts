@@ -7,7 +7,7 @@ import type { AgentOutcome } from "../../src/core/agent/machine.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { ServiceWatch } from "../world/context.ts";
 import type { SimWorld } from "../world/world.ts";
-import { delaysOf, type Outages, type Sample } from "./figures.ts";
+import type { Outages, Sample } from "./figures.ts";
 
 export class OutageWatch implements ServiceWatch<SimEnvoy> {
   readonly #world: SimWorld;
@@ -37,15 +37,15 @@ export class OutageWatch implements ServiceWatch<SimEnvoy> {
     this.#struck.add(envoy);
   }
 
-  /** Undefined if no machine has ever been served. */
-  figures(): Outages | undefined {
+  /** Null if no machine has ever been served. */
+  outages(): { readonly sums: Pick<Outages, "machines" | "total_ms">; readonly samples: Sample[] } | null {
     const { envoys, loop } = this.#world;
-    if (!envoys.some(({ servedMs }) => servedMs !== null)) return undefined;
+    if (!envoys.some(({ servedMs }) => servedMs !== null)) return null;
     const open = [...this.#sinceUs].filter(([envoy]) => !isRemoved(envoy));
     const all = [...this.#ended, ...open.map(([{ hostname }, atUs]) => ({ what: hostname, atUs, afterUs: Infinity }))];
     const totalUs = all.reduce((sum, { atUs, afterUs }) => sum + Math.min(afterUs, loop.nowUs - atUs), 0);
     const machines = this.#struck.size + open.filter(([envoy]) => !this.#struck.has(envoy)).length;
-    return { machines, total_ms: Math.round(totalUs) / 1_000, ...delaysOf(all) };
+    return { sums: { machines, total_ms: Math.round(totalUs) / 1_000 }, samples: all };
   }
 
   #begin(envoy: SimEnvoy, atUs: number): void {

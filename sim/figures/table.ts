@@ -56,6 +56,7 @@ export const figureTable = {
   writes_never: {
     unit: "count",
     of: "write_spread",
+    caveat: ({ write_spread }) => write_spread.caveat,
     about: "The writes that some member within their reach still lacked at the end.",
     read: ({ write_spread: { count, never } }) => (count === 0 ? null : never),
   },

@@ -6,11 +6,13 @@ import type { Input } from "../../src/core/bolt/machine.ts";
 import type { SimProcess } from "../world/process.ts";
 import { leftOutOfTraffic } from "../world/traffic.ts";
 import type { SimWorld } from "../world/world.ts";
-import { delaysOf, type Figures, type Sample, type TrafficFigures } from "./figures.ts";
+import { Caveats } from "./caveats.ts";
+import { delaysOf, type Delays, type Figures, type Sample, type TrafficFigures } from "./figures.ts";
 import { OutageWatch } from "./outages.ts";
 import type { Reach, ReachChange, Side } from "./reach.ts";
 import { Silences, type PeerSeen } from "./silences.ts";
 import { Spreads } from "./spreads.ts";
+import type { DelayName } from "./table.ts";
 import { Writes } from "./writes.ts";
 
 export interface WatchedRun {
@@ -26,6 +28,7 @@ export class FigureWatch {
   readonly #spreads = new Spreads<SimProcess>();
   readonly #silences = new Silences<SimProcess>();
   readonly #outages: OutageWatch;
+  readonly #caveats: Caveats;
   /** When the status of each bolt that has yet to mark another is worth the next look. */
   readonly #lookUs = new Map<SimProcess, number>();
   #final: Figures | null = null;
@@ -34,6 +37,7 @@ export class FigureWatch {
     const { world, reach } = run;
     this.#run = run;
     world.serviceWatch = this.#outages = new OutageWatch(world);
+    this.#caveats = new Caveats(world);
     reach.listeners.push((change) => this.#onReach(change));
     const { onStep } = world;
     world.onStep = (touched) => {
@@ -60,16 +64,21 @@ export class FigureWatch {
   finish(): Figures {
     if (this.#final !== null) return this.#final;
     for (const watcher of this.#silences.watchers()) this.#readMarks(watcher);
-    const unserved = this.#outages.figures();
+    const outages = this.#outages.outages();
     this.#final = {
-      write_spread: delaysOf(this.#spreads.samples()),
-      heal: delaysOf(this.#run.heals()),
-      link_down: delaysOf(this.#silences.samples("link down")),
-      stale: delaysOf(this.#silences.samples("stale")),
-      ...(unserved !== undefined && { unserved }),
+      write_spread: this.#delays("write_spread", this.#spreads.samples()),
+      heal: this.#delays("heal", this.#run.heals()),
+      link_down: this.#delays("link_down", this.#silences.samples("link down")),
+      stale: this.#delays("stale", this.#silences.samples("stale")),
+      ...(outages !== null && { unserved: { ...outages.sums, ...this.#delays("unserved", outages.samples) } }),
       traffic: trafficOf(this.#run.world),
     };
     return this.#final;
+  }
+
+  #delays(name: DelayName, samples: readonly Sample[]): Delays {
+    const caveat = this.#caveats.about(name, samples);
+    return { ...delaysOf(samples), ...(caveat !== undefined && { caveat }) };
   }
 
   #look(process: SimProcess): void {
@@ -88,6 +97,7 @@ export class FigureWatch {
     if (before === null || this.#final !== null) return;
     const { world, reach } = this.#run;
     const { nowUs } = world.loop;
+    if (isFault) this.#caveats.onConditions();
     // The author of a departure is on no side any more, and still passes it on.
     this.#spreads.onReach(
       (holders, bolt) => reach.sideOf(bolt)?.some((one) => !isFault || holders.has(one)) === true,

@@ -45,6 +45,8 @@ export class ConvergenceWatch {
   readonly #startingUs = new Map<SimProcess, number>();
   /** The present divergence, and two bolts that show it. */
   #open: { readonly sinceUs: number; readonly pair: readonly SimProcess[] } | null = null;
+  /** The last divergence that ended without agreement. It goes on if its bolt only restarts. */
+  #parted: Span | null = null;
   /** The last heal before which a long divergence had ended already. */
   #needlessHealUs: number | null = null;
 
@@ -96,10 +98,13 @@ export class ConvergenceWatch {
     const { nowUs } = this.#world.loop;
     const shownUs = (process: SimProcess): number => this.#startingUs.get(process) ?? nowUs;
     const pair = differingPair(this.#reach.sides());
-    this.#open = pair === null ? null : { sinceUs: open?.sinceUs ?? Math.min(...pair.map(shownUs)), pair };
-    if (open === null && pair !== null) this.divergences++;
-    if (open !== null && pair === null && !this.#areParted(open.pair))
-      this.#onAgreed({ fromUs: open.sinceUs, toUs: nowUs });
+    const sinceUs = open?.sinceUs ?? (this.#parted?.toUs === nowUs ? this.#parted.fromUs : undefined);
+    this.#open = pair === null ? null : { sinceUs: sinceUs ?? Math.min(...pair.map(shownUs)), pair };
+    if (sinceUs === undefined && pair !== null) this.divergences++;
+    if (open === null || pair !== null) return;
+    const apart = { fromUs: open.sinceUs, toUs: nowUs };
+    if (this.#areParted(open.pair)) this.#parted = apart;
+    else this.#onAgreed(apart);
   }
 
   /** Nothing has converged if a bolt that differed has died, or is cut off again. */

@@ -199,6 +199,9 @@ export const expectationForms = [
   z.strictObject({ within: afterHeal, expect: stateSchema, ...lasting }),
 ] as const;
 
-export const expectationSchema = z.union([...expectationForms, z.strictObject(boundFields).transform(withLimit)]);
+export const expectationSchema = z.union([
+  ...expectationForms,
+  z.strictObject({ ...boundFields, ...lasting }).transform(withLimit),
+]);
 export type Expectation = z.infer<typeof expectationSchema>;
 export type StateExpectation = Exclude<Expectation, Bound>;

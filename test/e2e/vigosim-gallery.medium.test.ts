@@ -43,6 +43,16 @@ test("several seeds end with the median and the worst time to converge", () => {
   expect(stdout).toMatch(/\(median of 2 seeds\), at worst .*\n2 passed, 0 failed\n$/u);
 });
 
+test("a single run prints its figures, and has them in JSON", () => {
+  const command = "run scenarios/gallery/16-time-to-heal.yaml";
+  expect(vigosim(command).stdout).toMatch(
+    /^ +spread of writes: .*\n +marked as link down: 3\.0 s [^]*^ +traffic of a bolt: /mu,
+  );
+  expect(JSON.parse(vigosim(`${command} -o json`).stdout)).toMatchObject({
+    runs: [{ figures: { heal: { count: 3, never: 0 }, traffic: { bolts: [{ bolt: "b1" }, {}, {}] } } }],
+  });
+});
+
 test("list shows the gallery on one screen, and leads to the playground and to the rest", () => {
   const stdout = inTerminal("list");
   expect(stdout).toMatch(/^.*01-partition\.yaml\n {4}a partition\n[^]*vigosim playground[^]* standby\n$/u);

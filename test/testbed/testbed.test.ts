@@ -40,6 +40,27 @@ function violationsIn({ out, err }: { out: string; err: string }): string[][] {
   return runs.map(({ violations }) => violations.map(({ oracle, text }) => `${oracle}: ${text}`));
 }
 
+test("the figures of real servers stand beside the simulated ones", async () => {
+  const faults = `  - {at: 4s, do: publish, on: b1, says: first}
+  - {at: 6s, fault: isolate, bolts: b2, until: 14s}
+  - {at: 8s, do: publish, on: b1, says: second}
+`;
+  const { out, err } = await start(pair + faults, ["-o", "json"]).ended;
+  const [simulated, real] = (JSON.parse(out) as { runs: RunReport[] }).runs;
+  const counts = {
+    write_spread: { count: 1, never: 0 },
+    heal: { count: 1, never: 0 },
+    link_down: { count: 2, never: 0 },
+    stale: { count: 2, never: 0 },
+  };
+  expect(simulated?.figures, err).toMatchObject(counts);
+  expect(real?.figures).toMatchObject(counts);
+  expect(real?.comparison?.find(({ figure }) => figure === "heal")).toMatchObject({
+    simulated: simulated?.figures?.heal.worst_ms,
+    real: real?.figures?.heal.worst_ms,
+  });
+});
+
 /** The vigosim of a copy of all built programs, in which one text is replaced in these parts of the build. */
 function withBug(text: RegExp, replacement: string, parts = ["server", "simulator"]): string {
   const built = dirname(dirname(programs.vigosim));

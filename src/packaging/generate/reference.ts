@@ -1,5 +1,7 @@
 /** The pages of docs/reference, made from the schemas of server.yaml and scenarios and from the errors. */
 import { z } from "zod";
+import { limitForms } from "../../../sim/figures/bounds.ts";
+import { figureTable } from "../../../sim/figures/table.ts";
 import { scenarioSchema } from "../../../sim/scenario/grammar.ts";
 import { keysReadAtStart } from "../../adapters/config/reload.ts";
 import { serverJsonSchema } from "../../adapters/config/schema.ts";
@@ -77,6 +79,12 @@ function scenariosPage(): string {
     "## States",
     "On a server, `vigo_notes_total` counts the events that `noted` takes.",
     table(["state", "fields"], states),
+    "## Figures",
+    "`{figure: NAME, at_most: LIMIT}` in `expect` puts a bound on one of these.",
+    table(
+      ["figure", "means", "its limit is"],
+      Object.entries(figureTable).map(([name, kind]) => [code(name), kind.about, limitForms[kind.unit]]),
+    ),
   ]);
 }
 

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { compareFigures, comparisonLines } from "../../../sim/figures/comparison.ts";
 import { delaysOf, type Figures } from "../../../sim/figures/figures.ts";
 import { figureTable } from "../../../sim/figures/table.ts";
-import { figureLines } from "../../../sim/figures/text.ts";
+import { delayWords, figureLines } from "../../../sim/figures/text.ts";
 import { beginPlay, play, playUntil, type PlayOptions, type Verdict } from "../../../sim/play/play.ts";
 import { reportPage } from "../../../sim/report/page.ts";
 import { reportOf } from "../../../sim/report/verdict-text.ts";
@@ -194,6 +194,25 @@ test.each([
 ])("%s is refused", (bound, message) => {
   const text = `name: x\nbolts: {count: 1}\nsteps: [{at: 0s, do: found, on: b1}]\nexpect: [${bound}]`;
   expect(loadScenario(text, "x.yaml")).toMatchObject({ ok: false, problems: [{ message }] });
+});
+
+test.each([
+  ["20%", "40s", "write_spread", false],
+  ["30%", "40s", "write_spread", true],
+  ["30%", "15s", "write_spread", false],
+  ["20%", "40s", "heal", true],
+  ["20%", "30s", "heal", false],
+] as const)("at a loss of %s until %s, %s has a caveat: %s", (share, until, name, hasCaveat) => {
+  const figures = figuresAfter([{ ...cut, until: "30s" }, { at: "10s", fault: "loss", share, until }, write]);
+  expect(figures[name].count).toBe(1);
+  expect(figureLines(figures).includes(`caveat on ${delayWords[name].title}: ${figures[name].caveat}`)).toBe(hasCaveat);
+});
+
+test("a heal goes on through the restart by which a bolt recovers from its full disk", () => {
+  expect(figuresAfter([{ at: "10s", fault: "disk-full", bolt: "b3", until: "30s" }, write]).heal).toMatchObject({
+    count: 1,
+    slowest: [{ at_ms: 30_000 }],
+  });
 });
 
 test("what never ended counts as the longest time", () => {
