@@ -5,6 +5,7 @@
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
+import type { Disturbance } from "../world/calm.ts";
 
 /** The time in which a bolt signs a new fallback list, and that in which an agent gets and stores one. */
 const signingUs = 2_000_000;
@@ -64,10 +65,13 @@ export class Addresses {
 function wasAnswered({ servedMs, servedPlacement }: SimEnvoy, moves: readonly Moves[], world: SimWorld): boolean {
   const by = servedPlacement === null ? undefined : world.byId(servedPlacement.owner);
   if (by === undefined || servedMs === null) return false;
-  const span = { fromUs: 1_000 * servedMs - signingUs, toUs: 1_000 * servedMs + storingUs };
-  return (
-    moves.some(({ knownUs }) => (knownUs.get(by) ?? Infinity) < span.fromUs) && world.calm.isClear(span, "running")
-  );
+  const servedUs = 1_000 * servedMs;
+  const span = { fromUs: servedUs - signingUs, toUs: servedUs + storingUs };
+  // Once the answer has left, a restart of a server takes nothing away.
+  const mayLoseIt = ({ cause, fromUs }: Disturbance): boolean =>
+    fromUs <= servedUs || !/^(?:move|restart)$/u.test(cause);
+  const knewOne = moves.some(({ knownUs }) => (knownUs.get(by) ?? Infinity) < span.fromUs);
+  return knewOne && world.calm.isClear(span, "running", mayLoseIt);
 }
 
 /** Whether one bolt kept an address that the agent knows for a long, calm time after another had got its new one. */

@@ -98,7 +98,9 @@ function checked(
   const problems: Problem[] = [];
   const warnings: Problem[] = [];
   const complain: Complain = (path, complaint) => {
-    problems.push(read.problemAt(path, complaint));
+    const problem = read.problemAt(path, complaint);
+    // The faults that one list of bolts stands for have the same mistakes.
+    if (!problems.some((other) => JSON.stringify(other) === JSON.stringify(problem))) problems.push(problem);
     if (problems.length >= complaintLimit) throw new TooManyProblems();
   };
   const warn: Complain = (path, complaint) => void warnings.push(read.problemAt(path, complaint));

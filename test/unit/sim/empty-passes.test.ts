@@ -207,3 +207,14 @@ test("an invite and a license that have expired by a jump of the clock are refus
   expect(run.answers.get("late")).toBe("TOKEN_EXPIRED");
   expect(run.envoys.get("late.b1.example.com")?.saved).toBe(null);
 });
+
+test("a never about a bolt that is down at every check gets a warning", () => {
+  const warningsFrom = (from: string): unknown =>
+    playLines([
+      ...two,
+      "  - {at: 30s, fault: crash, bolt: b2}",
+      `expect: [{never: {on: b2, isolated: true}, from: ${from}}]`,
+    ]).warnings;
+  expect(warningsFrom("31s")).toEqual([expect.stringContaining("b2 was down at every check")]);
+  expect(warningsFrom("20s")).toEqual([]);
+});

@@ -1,6 +1,6 @@
 /** The output of `vigosim faults`. */
 import { expect, test } from "vitest";
-import { formTexts, formsText } from "../../../sim/cli/forms-text.ts";
+import { formTexts, formsOverview, formsText } from "../../../sim/cli/forms-text.ts";
 
 test("every step and fault says what it does, and so does each of its parameters", () => {
   const { steps, faults } = formTexts();
@@ -19,4 +19,10 @@ test("optional parameters, words to choose from and what stands there unless giv
   expect(text).toMatch(/moment: .* One of: before-write, before-sync, after-sync\.\n/u);
   expect(text).toContain("      ttl (optional): How long it may be used. Unless given: 24h.\n");
   expect(text).not.toMatch(/: *$/mu);
+});
+
+test("steps and faults stand under the headings of their subjects", () => {
+  expect(formsOverview()).toMatch(/^ {2}the network\n {4}partition, isolate, /mu);
+  expect(formsOverview()).toMatch(/^ {2}clocks\n {4}clock-jump, clock-drift, clock-freeze\n/mu);
+  expect(formsText()).toMatch(/^# rollouts\n {2}rollout-/mu);
 });

@@ -3,12 +3,13 @@ import { expect, test } from "vitest";
 import { shippedScenario } from "../../../sim/host/files.ts";
 import { changeAt, textAt, type History } from "../../../sim/report/history.ts";
 import { recordHistory } from "../../../sim/report/record-history.ts";
-import { openQuestions, why } from "../../../sim/report/why.ts";
+import { firstQuestion, openQuestions, why } from "../../../sim/report/why.ts";
 import { play, playUntil } from "../../../sim/play/play.ts";
 import { openSecret } from "../../../src/core/driver/keys.ts";
 import { required } from "../../../src/core/kernel/assert.ts";
 import { toHex } from "../../../src/core/kernel/hex.ts";
 import { playLines } from "../../support/play-lines.ts";
+import { waitsAt } from "../../../sim/report/waits.ts";
 
 const options = { seed: 1, inBytes: false, realCrypto: false, keepRecords: 0 };
 
@@ -219,4 +220,31 @@ test("the history of a machine has the faults of its site and the freezes that m
   const [till] = recordHistory(verdict.run.scenario, options, { ...verdict, violations: [own] }).machines;
   const struck = till?.entries.filter(({ type, atUs }) => ["step", "fault"].includes(type) && atUs > 5e6);
   expect(struck?.map(({ atUs }) => atUs / 1e6)).toEqual([8, 12]);
+});
+
+test("a report opens at the bolt of its violation, and not at a server that never joined", () => {
+  const { history } = recorded([], "settle: 30s\nexpect: [{at: 20s, expect: {on: b2, sees: b3, marked: [stale]}}]");
+  expect(openQuestions(history, 20e6).map(({ who }) => who)).toEqual(["b4"]);
+  expect(firstQuestion(history, 20e6).who).toBe("b2");
+  expect(history.focus).toEqual({ bolt: 1, names: ["b2", "b3"] });
+  expect(history.events.find(([, id]) => id === history.suspect)?.[3]).toBe(1);
+});
+
+test("a report shows an exchange that is open, and the event in which its wait began", () => {
+  const { history } = recorded(
+    [
+      "at: 10s, fault: isolate, bolts: b2, until: 20s",
+      "at: 11s, do: pin, on: b1, hostname: db.example.org, to: b3",
+      "at: 19s, fault: disk-slow, bolt: b2, by: 15s, until: 40s",
+    ],
+    "settle: 60s\nexpect: [{at: 30s, expect: {on: b2, owner_of: db.example.org, is: b3}}]",
+  );
+  const waits = waitsAt(history, history.focus.bolt, 30e6);
+  expect(waits.map(({ text }) => text)).toContainEqual(
+    expect.stringMatching(
+      /^b2 waits for its exchange with b\d since 2\d\.\d+ s: in the step storing.*disk.*gossip\/exchange\.ts/u,
+    ),
+  );
+  expect(history.suspect).toBe(waits[0]?.event);
+  expect(waitsAt(history, history.focus.bolt, 99e6)).toEqual([]);
 });

@@ -11,6 +11,7 @@ interface Line {
   readonly kind: string;
   readonly bolt: string | null;
   readonly peer: string | null;
+  readonly message: string | null;
 }
 
 const text = `name: traced
@@ -48,4 +49,14 @@ test("every line was caused by an earlier one, or from outside", () => {
     expect(seen.has(of) || of === event).toBe(true);
     seen.add(event);
   }
+});
+
+test("a line names the type of the message that is sent or arrives", () => {
+  const all = lines();
+  const typesOf = (kind: string): unknown[] => all.filter((line) => line.kind === kind).map(({ message }) => message);
+  expect(typesOf("call")).toContain("request reconcile");
+  expect(typesOf("frame")).toEqual(expect.arrayContaining(["request reconcile", "reply reconcile"]));
+  expect(typesOf("multicast")).toEqual(expect.arrayContaining(["beacon", "row"]));
+  expect(typesOf("datagram")).toContain("beacon");
+  expect(new Set(typesOf("commit"))).toEqual(new Set([null]));
 });
