@@ -49,9 +49,7 @@ export function scenarios(
 }
 
 /** A copy of the library whose code is changed in memory, to see whether an oracle notices. */
-export function plantBug(
-  ...edits: readonly [Edit, ...Edit[]]
-): Promise<{
+export function plantBug(...edits: readonly [Edit, ...Edit[]]): Promise<{
   readonly play: typeof play;
   readonly start: typeof start;
   readonly fuzz: typeof fuzz;

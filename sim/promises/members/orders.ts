@@ -118,10 +118,14 @@ export class OrdersJudge implements Judge {
     for (const sight of this.#sights.ofAll())
       if (members.includes(sight.server) && quietUs > quickUs) this.#judgeConfigured(sight);
     const orders = this.#scene.history.requests.filter(mayHaveHappened);
+    const refused = this.#scene.history.requests.filter((sent) => !isDryRun(sent.request) && !orders.includes(sent));
     const seen = new Set<string>();
     for (const list of this.#sights.lists()) {
       for (const row of list.rows.values()) {
         if (seen.has(row.id)) continue;
+        // A bolt may learn of its removal while it writes a row. It rightly refuses the order then, as the row is void.
+        const isVoid = !list.isMember(row.origin) && !list.counts(row.id);
+        if (isVoid && refused.some((sent) => asksFor(sent, row, list))) continue;
         seen.add(row.id);
         if (row.body.kind === "genesis" || orders.some((sent) => asksFor(sent, row, list))) continue;
         const text = `a row of the kind ${row.body.kind} was written without an order, or against a refusal`;

@@ -139,7 +139,8 @@ export class PausedBolts implements Judge {
       });
       if (isBlamed !== true) continue;
       const isCutShort = (this.#cutShortUs.get(by) ?? -1) >= sinceUs;
-      if (isCutShort || (onlyInEpoch !== null && onlyInEpoch !== by.epoch())) this.#scene.excuse("hold-not-stored", [by, envoy]);
+      if (isCutShort || (onlyInEpoch !== null && onlyInEpoch !== by.epoch()))
+        this.#scene.excuse("hold-not-stored", [by, envoy]);
       else this.#scene.fail("R3", by, `halts a rollout for the silence of ${envoy.hostname}, which is held`);
     }
   }
