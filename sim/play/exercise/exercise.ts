@@ -68,7 +68,7 @@ export class Exercise {
     const answer = model.history.requests.at(-1)?.answer ?? null;
     if ("do" in step && answers.get(id) === successOf(step)) return answer;
     if (answers.get(id) === "BUSY" && retries > 0) {
-      this.#stage.advance(this.run.world.loop.nowUs + secondUs);
+      this.wait(secondUs);
       return this.order(input, retries - 1);
     }
     const why = answer?.type === "refused" ? `: ${answer.refusal.message}` : "";
@@ -80,6 +80,10 @@ export class Exercise {
     this.run.ask(server, request, (answer) => answers.push(answer));
     this.await(() => (answers.length > 0 ? null : `${request.type} on ${server.name} gets no answer`), 10_000);
     return answers[0] ?? { type: "no process" };
+  }
+
+  wait(spanUs: number): void {
+    this.#stage.advance(this.run.world.loop.nowUs + spanUs);
   }
 
   awaitEqualRosters(): void {

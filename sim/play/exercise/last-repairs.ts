@@ -30,7 +30,10 @@ export function repairAll(exercise: Exercise): void {
   }
   exercise.play({ do: "repair", activate: true });
   exercise.awaitEqualRosters();
+  const before = members.length;
   exercise.spanner.addReturned();
+  // What a bolt that has joined again brings with it, such as a journal that has gone back, takes a moment to show.
+  if (members.length > before) exercise.wait(2 * scene.world.calm.heartbeatUs);
   // The patterns of a drained or dead bolt count again.
   for (const server of members) withdrawClaims(exercise, server);
   mendPolicy(exercise);
@@ -86,8 +89,11 @@ function mendPolicy(exercise: Exercise): void {
   // An owner whose new list was pinned, and whose release of it was refused, repeats the command.
   const stuck = members.find((one) => lacksRelease(one, scene));
   if (stuck !== undefined) beginListAnew(exercise, stuck);
-  const signers = members.filter((one) => (listAt(one)?.need ?? 0) > 0);
-  const [signer] = bestPublishers(signers, members);
+  const signs = (server: SimProcess): boolean => (listAt(server)?.need ?? 0) > 0;
+  // If only bolts without a list are accepted by all, one of them has to have a list before it can publish for the others.
+  const publishers = bestPublishers(members, members);
+  if (publishers[0] !== undefined && members.some(signs) && !publishers.some(signs)) beginListAnew(exercise, publishers[0]);
+  const [signer] = bestPublishers(members.filter(signs), members);
   // `policy.accept` has kept a later list from the signer. No reset takes the other bolts back to the one that it replaced.
   const earlierLists = members.flatMap((one) => one.servedPolicy()?.signing?.lists.slice(0, -1) ?? []);
   if (signer !== undefined && earlierLists.some((list) => authorsOf(scene.world).listOf(list) === listAt(signer)))

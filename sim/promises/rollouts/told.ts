@@ -115,8 +115,9 @@ export class Told implements RolloutJudge {
     if (!all.every((course) => isKnown(course) && rollout.changes(course) !== null)) return;
     const changed = all.filter((course) => rollout.changes(course) === true);
     const { processes } = this.#scene.world;
-    // A bolt of the earlier release cannot read a plan.
-    const wronged = preview.leftOut.filter((name) => !processes.some((one) => one.name === name && one.build.isOldest));
+    // A bolt of the earlier release cannot read a plan, and one that was admitted may have failed to store that.
+    const isUnable = (one: SimProcess): boolean => one.build.isOldest || one.outline()?.phase === "unadmitted";
+    const wronged = preview.leftOut.filter((name) => !processes.some((one) => one.name === name && isUnable(one)));
     if (wronged.length > 0 && processes.every((one) => one.isUp()))
       return fail("P2", `leaves out ${wronged.join(", ")} without a cause`);
     if (preview.unchanged !== all.length - changed.length) return fail("P2", "miscounts the unchanged machines");

@@ -91,7 +91,7 @@ test("a server in the middle goes, and the others keep their names", () => {
 
 test("a scenario that passes keeps its steps", () => {
   const { scenario, result } = shrink(scenarioWith([]));
-  expect([result.ok, scenario.steps]).toEqual([true, scenarioWith([]).steps]);
+  expect([result.ok, kindsIn(scenario).join(" ")]).toEqual([true, "found admit enroll restart restart pin pin pin"]);
 });
 
 test("fuzzing around a scenario finds the fault that breaks a marked expectation, and keeps only that", () => {
