@@ -92,7 +92,8 @@ function mendPolicy(exercise: Exercise): void {
   const signs = (server: SimProcess): boolean => (listAt(server)?.need ?? 0) > 0;
   // If only bolts without a list are accepted by all, one of them has to have a list before it can publish for the others.
   const publishers = bestPublishers(members, members);
-  if (publishers[0] !== undefined && members.some(signs) && !publishers.some(signs)) beginListAnew(exercise, publishers[0]);
+  if (publishers[0] !== undefined && members.some(signs) && !publishers.some(signs))
+    beginListAnew(exercise, publishers[0]);
   const [signer] = bestPublishers(members.filter(signs), members);
   // `policy.accept` has kept a later list from the signer. No reset takes the other bolts back to the one that it replaced.
   const earlierLists = members.flatMap((one) => one.servedPolicy()?.signing?.lists.slice(0, -1) ?? []);

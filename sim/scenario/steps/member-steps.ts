@@ -8,7 +8,7 @@ import type { ErrorCode } from "../../../src/core/kernel/errors/catalog.ts";
 import { toHex } from "../../../src/core/kernel/hex.ts";
 import { ofMs, toMs } from "../../../src/core/kernel/time.ts";
 import { name, names, span } from "../fields.ts";
-import { typed, type Operator, type Successor } from "./operator.ts";
+import { typed, type HeldInvite, type Operator, type Successor } from "./operator.ts";
 import { recoveryKeyOf, recoverySteps } from "./recovery-steps.ts";
 import { on, simulatedStep, stepKind } from "./step.ts";
 
@@ -57,7 +57,7 @@ export const memberSteps = [
       bolts: names("The servers that join."),
       by: name("The bolt that invites."),
     },
-    play: (step, operator) => admit(operator, step.by, step.bolts, admitRetries),
+    play: (step, operator) => admit(operator, step),
   }),
   stepKind("invite", {
     about: "A bolt mints an invite.",
@@ -252,15 +252,39 @@ export const memberSteps = [
   ...recoverySteps,
 ] as const;
 
-/** Admits the joiners one after the other. Each attempt takes a new invite. */
-function admit(operator: Operator, by: string, joiners: readonly string[], retriesLeft: number): void {
-  const [first, ...rest] = joiners;
-  if (first === undefined) return;
-  const retry = (): void => {
-    if (retriesLeft > 0) operator.after(admitRetryUs, () => admit(operator, by, joiners, retriesLeft - 1));
+/** The invites that each server has tried since it last joined. One may have admitted it without its learning of that. */
+const undecidedInvites = (): Map<string, readonly HeldInvite[]> => new Map();
+
+/**
+ * Admits the joiners one after the other. Each attempt takes a new invite. If that is refused because an earlier step
+ * has admitted the server already, its invites are tried again, as the refusal advises.
+ */
+function admit(operator: Operator, { by, bolts, id }: { by: string; bolts: string[]; id?: string | undefined }): void {
+  const undecided = operator.simulator?.().state(undecidedInvites) ?? undecidedInvites();
+  const earlier = new Map(undecided);
+  const joinAgain = (joiner: string, [invite, ...others]: readonly HeldInvite[], then: () => void): void => {
+    if (invite === undefined) return then();
+    invite.join(joiner, [by], { id, onResult: (word) => joinAgain(joiner, word === "joined" ? [] : others, then) });
   };
-  const onJoined = (word: string): void => (retryable.has(word) ? retry() : admit(operator, by, rest, admitRetries));
-  operator.invite(by, admitTtlUs, undefined, {
-    onResult: (invite) => (invite === null ? retry() : invite.join(first, [by], { onResult: onJoined })),
-  });
+  const admitNext = ([first, ...rest]: readonly string[], retriesLeft: number): void => {
+    if (first === undefined) return;
+    const retry = (): void => {
+      if (retriesLeft > 0) operator.after(admitRetryUs, () => admitNext([first, ...rest], retriesLeft - 1));
+    };
+    const onJoined = (word: string): void => {
+      if (word === "joined") undecided.delete(first);
+      if (retryable.has(word)) return retry();
+      joinAgain(first, word === "ALREADY_MEMBER" ? (earlier.get(first) ?? []) : [], () =>
+        admitNext(rest, admitRetries),
+      );
+    };
+    operator.invite(by, admitTtlUs, undefined, {
+      onResult: (invite) => {
+        if (invite === null) return retry();
+        undecided.set(first, [...(undecided.get(first) ?? []), invite]);
+        invite.join(first, [by], { onResult: onJoined });
+      },
+    });
+  };
+  admitNext(bolts, admitRetries);
 }

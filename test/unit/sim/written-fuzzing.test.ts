@@ -107,6 +107,17 @@ test("of a step with several orders, only those that failed are given again", ()
   expect(orders).toEqual(["20 enrol b1,b2", "35 enrol b2"]);
 });
 
+test("a server that could not store its admission joins again with the same invite", () => {
+  const script = scriptOf([], { expect: [{ finally: { bolt: "b2", is: "member" }, despite_faults: true }] });
+  const { violations, repeatedOrders } = around(script, {
+    at: "500ms",
+    fault: "disk-read-only",
+    bolt: "b2",
+    until: "9s",
+  });
+  expect([violations, repeatedOrders]).toEqual([[], 1]);
+});
+
 test("an order that is lost with its bolt is given again at another", () => {
   const script = scriptOf([
     { at: "20s", do: "pin", on: "b2", hostname: "a.example.org", to: "b1" },
