@@ -110,7 +110,7 @@ function shrinkFile(path: string, options: ShrinkOptions): void {
   const run = { ...small.result, file: out };
   const after = sizeOf(small.script);
   const lines = [
-    linesOf(run, repeatCommand(run, options)),
+    linesOf(run, repeatCommand(run, { ...options, failFast: true })),
     `Shrunk from ${sizeText(before)} to ${sizeText(after)}: ${sanitizeForTerminal(out)}`,
     ...(complete ? [] : ["The time ran out. Shrink that file again to go on."]),
   ];

@@ -20,8 +20,16 @@ import { disastersAmong } from "../tiers.ts";
 import { drawFaults } from "./added-faults.ts";
 import { failedOrders, requestsByStep, type FailedOrder } from "./failed-orders.ts";
 import { endTrial, type Outcome } from "./outcome.ts";
-import { loadScript, timeText, withoutPurpose } from "./trial.ts";
-import type { Content, Player, Script, Trial, WrittenStep } from "./trial.ts";
+import {
+  loadScript,
+  timeText,
+  withoutPurpose,
+  type Content,
+  type Player,
+  type Script,
+  type Trial,
+  type WrittenStep,
+} from "./trial.ts";
 
 /** How long after the added faults the first, second and third repetition of an order come. */
 const pausesUs = [5_000_000, 30_000_000, 90_000_000];

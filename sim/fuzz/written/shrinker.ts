@@ -186,7 +186,7 @@ class Shrinker<Result> {
       return countsFromHeal && this.#trigger === null && endOfFault(event) === healedAt(script.scenario);
     if (this.#trigger !== null) return false;
     const servers = boltNames(script.scenario);
-    const subjects = script.scenario.expect.flatMap((one) => Object.values(stateOf(one)).flat());
+    const subjects = script.scenario.expect.flatMap((one): unknown[] => Object.values(stateOf(one)).flat());
     // Any order may be given at a server or point to it, so only one that acts on it counts as naming it.
     const names = (field: string, value: unknown): boolean =>
       typeof value === "string" && subjects.includes(value) && (!servers.includes(value) || field.startsWith("bolt"));

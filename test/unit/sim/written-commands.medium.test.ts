@@ -46,7 +46,8 @@ test("a failure around a file is saved in another folder, from which vigosim run
 
 test("shrink writes a new file beside the scenario, and replaces none unless told to", async () => {
   const file = scenarioIn(tempFolder(), cut);
-  const [text, small] = [readFileSync(file, "utf8"), file.replace(".yaml", ".shrunk.yaml")];
+  const text = readFileSync(file, "utf8");
+  const small = file.replace(".yaml", ".shrunk.yaml");
   const shrunk = await vigosim(["shrink", file, "-o", "json"]);
   const sizes = { file: small, before: { steps: 6 }, after: { steps: 4, servers: 2 }, complete: true };
   expect([shrunk.code, JSON.parse(shrunk.stdout)]).toMatchObject([0, sizes]);

@@ -1,5 +1,9 @@
 /** Random faults around a written scenario: which are added, and when an order is given again. */
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
+import { shippedInTurn } from "../../../sim/cli/nightly/shipped.ts";
+import { shippedFolder } from "../../../sim/host/files.ts";
 import { playerOf } from "../../../sim/campaign/player.ts";
 import { disastersAmong } from "../../../sim/fuzz/tiers.ts";
 import { drawFaults } from "../../../sim/fuzz/written/added-faults.ts";
@@ -151,4 +155,14 @@ test("only the expectations that hold despite faults judge the run", () => {
       until: "12s",
     }).violations.map(({ oracle }) => oracle);
   expect([oraclesWith(false), oraclesWith(true)]).toEqual([[], ["expect"]]);
+});
+
+test("the nightly job begins with the shipped scenario that its seed names, and passes over large worlds", () => {
+  const names = readdirSync(shippedFolder(), { recursive: true, encoding: "utf8" });
+  const paths = names.filter((name) => name.endsWith(".yaml")).sort();
+  const large = paths.indexOf("gossip/hundred-bolts.yaml");
+  const turns = shippedInTurn(large - 1, "failures");
+  expect([turns.next().value, turns.next().value]).toMatchObject(
+    [large - 1, large + 1].map((at) => ({ seed: large - 1, around: { file: join(shippedFolder(), paths[at] ?? "") } })),
+  );
 });
