@@ -37,7 +37,7 @@ const targets = {
   vigo: ["agent"],
   vigocli: ["cli", "database"],
   vigolicense: ["server"],
-  vigosim: ["simulator", "viewer", "switch"],
+  vigosim: ["simulator", "viewer", "plots", "switch"],
   playground: ["simulator", "playground"],
   library: ["library", "declarations", "viewer"],
   manual: ["manual", "modules"],

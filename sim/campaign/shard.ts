@@ -17,15 +17,20 @@ const planSchema = z.object({
 });
 export type Plan = z.infer<typeof planSchema>;
 
+/** What the shards of campaigns and of sweeps have alike. */
+export const shardFields = {
+  /** The number of this shard, counted from 1. */
+  shard: count.min(1),
+  /** How many of its seeds or runs are done, counted from the first. */
+  played: count,
+  wall_ms: z.number().min(0),
+};
+
 export const shardSchema = z.object({
   format: z.literal(1),
   plan: planSchema,
-  /** The number of this shard, counted from 1. */
-  shard: count.min(1),
-  /** How many of its seeds are done, counted from the first. */
-  played: count,
+  ...shardFields,
   aimed: count,
-  wall_ms: z.number().min(0),
   /** The software versions that played them. */
   versions: z.array(z.string()),
   coverage: z.record(z.string(), count),
@@ -56,8 +61,33 @@ export function newShard(plan: Plan, shard: number): Shard {
 /** The seeds of a shard: from `first` up to, but without, `end` (CP-1). */
 export function seedsOf({ plan, shard }: Pick<Shard, "plan" | "shard">): { first: number; end: number } {
   const [first, last] = plan.seeds;
-  const after = (shards: number): number => first + Math.floor((shards * (last - first + 1)) / plan.shards);
+  return partOf(first, last - first + 1, shard, plan.shards);
+}
+
+/** One of `shards` even parts of the `size` numbers that begin with `from`. */
+export function partOf(from: number, size: number, shard: number, shards: number): { first: number; end: number } {
+  const after = (parts: number): number => from + Math.floor((parts * size) / shards);
   return { first: after(shard - 1), end: after(shard) };
+}
+
+/**
+ * Lists every shard of the plans that these have, in order: the copy that has played most, or an empty shard if none
+ * was found. Each has the folder in which it can be resumed.
+ */
+export function everyShard<One extends { plan: { shards: number }; shard: number; played: number }>(
+  found: readonly (One & { readonly folder: string })[],
+  emptyShard: (plan: One["plan"], shard: number) => One,
+): (One & { readonly folder: string })[] {
+  const byPlan = new Map<string, (One & { readonly folder: string })[]>();
+  for (const one of found.toSorted((a, b) => a.played - b.played)) {
+    const { plan, folder } = one;
+    const key = JSON.stringify(plan);
+    const all =
+      byPlan.get(key) ?? Array.from({ length: plan.shards }, (_, at) => ({ ...emptyShard(plan, at + 1), folder }));
+    all[one.shard - 1] = one;
+    byPlan.set(key, all);
+  }
+  return [...byPlan.values()].flat();
 }
 
 export function topicOf(plan: Pick<Plan, "topics">, seed: number): Topic {

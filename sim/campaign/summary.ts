@@ -8,7 +8,7 @@ import { figuresOf, type Figures } from "./counts.ts";
 import { addCoverage, type Coverage } from "./coverage.ts";
 import { featurePairs } from "./features.ts";
 import { excusesIn, limitationsIn, neverReached, worstReaches, type NeverReached } from "./reach.ts";
-import { newShard, optionsOf, seedsOf, topicOf, type Shard } from "./shard.ts";
+import { everyShard, newShard, optionsOf, seedsOf, topicOf, type Shard } from "./shard.ts";
 
 /** A shard with the folder in which it can be resumed. */
 export type LocatedShard = Shard & { readonly folder: string };
@@ -36,15 +36,7 @@ export interface Summary extends Figures {
 
 /** Lists every shard of these shards' campaigns: the copy that has played most, or an empty shard if none was found. */
 export function allShards(found: readonly LocatedShard[]): LocatedShard[] {
-  const all = new Map<string, LocatedShard>();
-  for (const one of found.toSorted((a, b) => a.played - b.played)) {
-    if (!all.has(optionsOf(one))) {
-      for (let shard = 1; shard <= one.plan.shards; shard++)
-        all.set(optionsOf({ ...one, shard }), { ...newShard(one.plan, shard), folder: one.folder });
-    }
-    all.set(optionsOf(one), one);
-  }
-  return [...all.values()];
+  return everyShard<Shard>(found, newShard);
 }
 
 export function summaryOf(shards: readonly LocatedShard[]): Summary {

@@ -1,6 +1,7 @@
 /** Parses the values of options that several commands share. */
 import { InvalidArgumentError } from "commander";
 import { parseDuration } from "../../src/adapters/yaml/units.ts";
+import { sidesOf } from "../scenario/overrides.ts";
 
 /** The first and the last seed. */
 export type Interval = readonly [number, number];
@@ -36,6 +37,13 @@ export function interval(text: string): Interval {
 export function minutes(text: string): number {
   if (/^\d{1,6}(?:\.\d+)?$/u.test(text) && Number(text) > 0) return Number(text);
   throw new InvalidArgumentError("Minutes are a number above 0, such as 30 or 0.5.");
+}
+
+/** Collects overrides of the form `NAME=VALUE`. */
+export function overrides(text: string, before: readonly string[] = []): readonly string[] {
+  const sides = sidesOf(text);
+  if (sides !== null) return [...before, sides.join("=")];
+  throw new InvalidArgumentError("It takes a name, = and a value, such as tier1=5s or loss=20%.");
 }
 
 export function format(text: string): OutputFormat {

@@ -1,10 +1,20 @@
 /** `vigosim run`: plays scenarios and prints their verdicts. */
 import type { Command } from "commander";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
-import { openScenarios, warningsOf, type ScenarioFile } from "../host/files.ts";
+import { refuse } from "../host/failures.ts";
+import { openScenarios, warningsOf, withOverrides, type ScenarioFile } from "../host/files.ts";
 import { tuneEngineForFleets } from "./engine-flags.ts";
 import { fittingFiles, isLarge } from "../host/heap.ts";
-import { format, interval, moment, whole, workers, type Interval, type OutputFormat } from "./option-values.ts";
+import {
+  format,
+  interval,
+  moment,
+  overrides,
+  whole,
+  workers,
+  type Interval,
+  type OutputFormat,
+} from "./option-values.ts";
 import { showStatus } from "./show-status.ts";
 import { playAll } from "./play-all.ts";
 import type { PlayOrder } from "./play-order.ts";
@@ -15,6 +25,7 @@ import { linesOf, repeatCommand } from "../report/verdict-text.ts";
 interface RunOptions {
   readonly seed?: number;
   readonly seeds?: Interval;
+  readonly set?: readonly string[];
   readonly bytes: boolean;
   readonly realCrypto: boolean;
   readonly strict: boolean;
@@ -36,6 +47,7 @@ export function addRun(root: Command): void {
     .argument("<file...>", "scenario files, or folders of them")
     .option("--seed <n>", "play with this seed instead of the file's", whole)
     .option("--seeds <a..b>", "play with each of these seeds", interval)
+    .option("--set <name=value>", "change a setting, such as tier1=5s; names as in vigosim sweep --help", overrides)
     .option("--bytes", "encode, verify and decode on every hop", false)
     .option("--real-crypto", "Ed25519 instead of stand-in signatures", false)
     .option("--strict", "fail when something is refused and no expectation asks for that", false)
@@ -62,7 +74,13 @@ Examples:
 }
 
 async function run(paths: readonly string[], options: RunOptions): Promise<void> {
-  const { files: found, problems } = openScenarios(paths);
+  const { files: written, problems } = openScenarios(paths);
+  const found: ScenarioFile[] = [];
+  for (const one of written) {
+    const changed = withOverrides(one, options.set ?? []);
+    if ("code" in changed) return refuse({ ...changed, ...(written.length > 1 && { value: one.file }) });
+    found.push(changed);
+  }
   for (const warning of found.flatMap(warningsOf)) process.stderr.write(`${warning}\n`);
   for (const problem of problems) process.stderr.write(`${problemText(problem)}\n`);
   const files = fittingFiles(found, paths);

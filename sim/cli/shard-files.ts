@@ -6,10 +6,14 @@ import type { Refusal } from "../../src/core/kernel/refusal.ts";
 import { quoted } from "../../src/core/kernel/text.ts";
 import { seedsOf, shardSchema, type Shard } from "../campaign/shard.ts";
 import { whyNot } from "../host/out-file.ts";
+import { runsOf, sweepShardSchema, type SweepShard } from "../sweep/shard.ts";
+
+/** The shard of a campaign has the format 1. */
+export type AnyShard = Shard | SweepShard;
 
 const bytesMax = 64 * 1_048_576;
 
-export function shardPath(folder: string, { plan, shard }: Shard): string {
+export function shardPath(folder: string, { plan, shard }: AnyShard): string {
   return join(folder, `shard-${shard}-of-${plan.shards}.json`);
 }
 
@@ -27,11 +31,12 @@ export function shardPaths(path: string): string[] {
     .sort();
 }
 
-export function readShard(path: string): Shard | Refusal {
+export function readShard(path: string): AnyShard | Refusal {
   const status = statSync(path);
-  const { data } = shardSchema.safeParse(status.isFile() && status.size <= bytesMax ? jsonOf(path) : null);
+  const json = status.isFile() && status.size <= bytesMax ? jsonOf(path) : null;
+  const data = shardSchema.safeParse(json).data ?? sweepShardSchema.safeParse(json).data;
   if (data !== undefined) {
-    const { first, end } = seedsOf(data);
+    const { first, end } = data.format === 1 ? seedsOf(data) : runsOf(data);
     if (data.shard <= data.plan.shards && data.played <= end - first) return data;
   }
   const message = "This is not the file of a shard, or it is damaged, or a newer vigosim wrote it.";
@@ -44,7 +49,7 @@ export function readShard(path: string): Shard | Refusal {
 }
 
 /** Returns why it failed, or null. */
-export function writeShard(folder: string, shard: Shard): string | null {
+export function writeShard(folder: string, shard: AnyShard): string | null {
   const aside = join(folder, `.${randomUUID()}`);
   return whyNot(() => {
     try {

@@ -7,8 +7,11 @@ import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import { filesFolder } from "../../src/core/policy/kinds/files.ts";
 import { cratesFolder } from "../../src/core/policy/validity.ts";
 import type { Problem } from "../../src/adapters/yaml/problem.ts";
+import type { Refusal } from "../../src/core/kernel/refusal.ts";
+import { contentText } from "../scenario/content-text.ts";
+import { overridden } from "../scenario/overrides.ts";
 import type { Scenario } from "../scenario/grammar.ts";
-import { loadScenario, type ScenarioCheck } from "../scenario/load.ts";
+import { loadScenario, scenarioContent, type ScenarioCheck } from "../scenario/load.ts";
 import { decodeText, notUtf8, undecoded } from "../../src/adapters/input/text.ts";
 import { lintRange } from "../../src/core/pattern/number-range.ts";
 
@@ -50,7 +53,7 @@ export function shippedScenario(path: string): Scenario {
 export function openScenarios(paths: readonly string[], check?: ScenarioCheck): OpenedScenarios {
   const files: ScenarioFile[] = [];
   const problems: Problem[] = [];
-  for (const file of paths.flatMap((path) => below(presentPath(path), problems))) {
+  for (const file of paths.flatMap((path) => below(orShipped(presentPath(path)), problems))) {
     const { text, badLine } = decodeText(readFileSync(file));
     const loaded = loadScenario(text, file, check);
     // Bytes that are not UTF-8 do no harm in a comment.
@@ -60,6 +63,20 @@ export function openScenarios(paths: readonly string[], check?: ScenarioCheck): 
     else problems.push(...loaded.problems);
   }
   return { files, problems };
+}
+
+/** The file with overrides of the form `NAME=VALUE`. Its text becomes that of what is played, for reports. */
+export function withOverrides(opened: ScenarioFile, overrides: readonly string[]): ScenarioFile | Refusal {
+  if (overrides.length === 0) return opened;
+  const changed = overridden(scenarioContent(opened.text ?? ""), opened.file, overrides);
+  if ("code" in changed) return changed;
+  // Only the file's own warnings have lines.
+  const own = new Map(opened.warnings?.map((warning) => [warning.path, warning]));
+  const warnings = changed.warnings.map((warning) => {
+    const { line, column } = own.get(warning.path) ?? { line: 1, column: 1 };
+    return { ...warning, line, column };
+  });
+  return { ...opened, scenario: changed.scenario, text: contentText(changed.content), warnings };
 }
 
 /** Warnings about things that are played as written, but were probably not meant. */
@@ -89,6 +106,12 @@ function presentPath(path: string): string {
   if (basename(path) === "*.yaml") return folder;
   const places = readdirSync(folder).map((subject) => join(folder, subject, basename(path)));
   return places.find((place) => existsSync(place)) ?? path;
+}
+
+/** The manual names the files that ship as a checkout has them. These names also work in any other folder. */
+function orShipped(path: string): string {
+  const shipped = join(topFolder(), path);
+  return /^scenarios\/.*\.yaml$/u.test(path) && !existsSync(path) && existsSync(shipped) ? shipped : path;
 }
 
 function below(path: string, problems: Problem[]): string[] {

@@ -4,7 +4,7 @@
  */
 import { parsePattern } from "../../src/core/pattern/glob.ts";
 import { createProblem, type Complaint, type Path, type Problem } from "../../src/adapters/yaml/problem.ts";
-import { readYaml, type YamlFile } from "../../src/adapters/yaml/read-yaml.ts";
+import { readYaml, readYamlAndPlain, type YamlFile, type YamlOptions } from "../../src/adapters/yaml/read-yaml.ts";
 import { complaintLimit } from "../../src/adapters/yaml/yaml-source.ts";
 import { boltsMax } from "../world/link-conditions.ts";
 import { checkServers, checkSums, checkTimes } from "./bounds.ts";
@@ -49,13 +49,7 @@ export type ScenarioCheck = (scenario: Scenario, complain: Complain) => void;
 /** The scenario, or its problems (`SCENARIO_INVALID`). */
 export function loadScenario(text: string, file: string, check?: ScenarioCheck): LoadedScenario {
   const { validate, asWritten } = validator();
-  const read = readYaml(text, {
-    file,
-    schema: scenarioSchema,
-    code: "SCENARIO_INVALID",
-    limits,
-    validate,
-  });
+  const read = readYaml(text, { ...readingOf(file), validate });
   if (!read.ok) return { ok: false, problems: read.problems.map(withSynonym) };
   return checked(
     { value: read.value, problemAt: (path, complaint) => read.problemAt(asWritten(path), complaint) },
@@ -77,6 +71,15 @@ function validator(): { readonly validate: typeof validateSpelled; readonly asWr
     },
     asWritten: (path) => expanded.asWritten(path),
   };
+}
+
+/** The text of a valid scenario as plain data, which `loadScenarioContent` takes. */
+export function scenarioContent(text: string): object {
+  return readYamlAndPlain(text, readingOf("")).plain as object;
+}
+
+function readingOf(file: string): YamlOptions<Scenario> {
+  return { file, schema: scenarioSchema, code: "SCENARIO_INVALID", limits };
 }
 
 /** As `loadScenario`, for the content of a file as plain data. Its problems have paths, and the line 0. */
@@ -104,14 +107,14 @@ function checked(
     if (problems.length >= complaintLimit) throw new TooManyProblems();
   };
   const warn: Complain = (path, complaint) => void warnings.push(read.problemAt(path, complaint));
-  let scenario: Scenario = read.value;
+  let scenario = withAllAdmitted(read.value);
   try {
     const stacks = readFolders(scenario, file, complain);
     problems.push(...stacks.problems);
     warnings.push(...stacks.warnings);
     if (stacks.folders.size > 0) scenario = { ...scenario, folders: stacks.folders };
-    checkServers(read.value, boltNames(read.value).slice(0, read.value.bolts.count), complain);
-    checkSums(read.value, complain);
+    checkServers(scenario, boltNames(scenario).slice(0, scenario.bolts.count), complain);
+    checkSums(scenario, complain);
     // The work of checking names grows with the number of machines.
     if (problems.length === 0) checkNames(scenario, complain, warn);
     if (problems.length === 0) checkLoadStates(scenario, complain);
@@ -123,6 +126,18 @@ function checked(
   if (problems.length === 0) return { ok: true, scenario, warnings };
   // Such a hostname is the cause when later lines name machines that do not exist.
   return { ok: false, problems: [...warnings.filter(({ path }) => path.endsWith(".hostname")), ...problems] };
+}
+
+/** Spells out `bolts: all` in the step `admit`, unless a server has that name. */
+function withAllAdmitted(scenario: Scenario): Scenario {
+  const admitsAll = (step: ScenarioEvent): step is Extract<ScenarioEvent, { do: "admit" }> =>
+    "do" in step && step.do === "admit" && step.bolts.join() === "all";
+  if (!scenario.steps.some(admitsAll) || knownNames(scenario).bolts.has("all")) return scenario;
+  const counted = boltNames(scenario).slice(0, scenario.bolts.count);
+  const steps = scenario.steps.map((step) =>
+    admitsAll(step) ? { ...step, bolts: counted.filter((bolt) => bolt !== step.by) } : step,
+  );
+  return { ...scenario, steps };
 }
 
 /** Names of all servers of a scenario, in order. */

@@ -97,7 +97,7 @@ function seedsPlayedBy(line: string, variable: string, values: readonly number[]
   const cwd = tempFolder();
   const here = line.replace(/(?:npx )?vigosim/u, `"${process.execPath}" "${programIn(root)}"`);
   for (const value of values)
-    spawnSync("/bin/sh", ["-c", here], { cwd, env: { SEEDS: "7..8", [variable]: `${value}` } });
+    spawnSync("/bin/sh", ["-c", here], { cwd, env: { PLAY: "campaign", SEEDS: "7..8", [variable]: `${value}` } });
   const { status, stdout } = vigosim(cwd, "merge . -o json");
   return [status, (JSON.parse(stdout) as Summary).seeds];
 }

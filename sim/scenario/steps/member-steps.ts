@@ -54,7 +54,7 @@ export const memberSteps = [
   stepKind("admit", {
     about: "Each server gets an invite of its own and joins with it, one after the other.",
     fields: {
-      bolts: names("The servers that join."),
+      bolts: names("The servers that join; `all` stands for b1, b2, ... without the one that invites."),
       by: name("The bolt that invites."),
     },
     play: (step, operator) => admit(operator, step),

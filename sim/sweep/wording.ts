@@ -1,0 +1,115 @@
+/** The table and the sentences of a sweep's results, which the terminal and the page share. Nothing is escaped here. */
+import { countText } from "../../src/adapters/wording/amount-text.ts";
+import { figureTable, figureText, type FigureName } from "../figures/table.ts";
+import { leftOutOfTraffic } from "../world/traffic.ts";
+import type { Point, SomeSeeds, SweepResults } from "./results.ts";
+
+export interface TableColumn {
+  readonly name: string;
+  readonly of: (point: Point) => string;
+}
+
+/** Something that a reader of the figures has to know, with a command that shows it. */
+export interface Note {
+  readonly text: string;
+  readonly replay?: string;
+  readonly isFailure?: true;
+}
+
+/** How to read a table of these figures. */
+export function legendLines(shown: readonly FigureName[]): string[] {
+  const hasBytes = shown.some((name) => figureTable[name].unit === "B/s");
+  return [
+    "Each figure is given as its median over the seeds, with its worst seed in parentheses.",
+    ...(hasBytes ? [`The bytes leave out ${leftOutOfTraffic}.`] : []),
+  ];
+}
+
+/** The figures that are shown unless others are asked for: one or two of each subject. */
+export function usualFigures({ figures }: SweepResults): FigureName[] {
+  const isDetail = (name: string): boolean => /_received$|(?<!^write)_median$/u.test(name);
+  return figures.flatMap(({ name, unit }) => (unit === "count" || isDetail(name) ? [] : name));
+}
+
+/** `loss=5% bolts=3` */
+export function pointText({ set }: Point): string {
+  return (
+    Object.entries(set)
+      .map((sides) => sides.join("="))
+      .join(" ") || "the scenario as it is"
+  );
+}
+
+export function columnsOf({ axes, points }: SweepResults, shown: readonly FigureName[]): TableColumn[] {
+  const troubles = (["failed", "unconverged", "unjudged"] as const).filter((name) =>
+    points.some((point) => point[name]),
+  );
+  return [
+    ...axes.map(({ name }) => ({ name, of: ({ set }: Point) => set[name] ?? "" })),
+    { name: "seeds", of: ({ seeds }) => String(seeds) },
+    ...troubles.map((name) => ({ name, of: (point: Point) => String(point[name]?.seeds ?? 0) })),
+    ...shown.map((name) => ({
+      name,
+      of: (point: Point) => {
+        const one = point.figures[name];
+        if (one === undefined) return "-";
+        const { unit } = figureTable[name];
+        return `${figureText(one.median, unit)} (${figureText(one.worst, unit)})${one.caveat === undefined ? "" : " *"}`;
+      },
+    })),
+  ];
+}
+
+export function totalsText({ points, runs, failed, unconverged }: SweepResults): string {
+  return `${countText(points.length, "point")}, ${countText(runs, "run")}: ${failed} failed, ${unconverged} never converged`;
+}
+
+/** A note for each point that has seeds which failed, or else never converged. */
+export function troubleNotes({ points }: SweepResults): Note[] {
+  const share = (some: SomeSeeds, point: Point): string =>
+    `${pointText(point)}: ${some.seeds} of ${countText(point.seeds, "seed")}`;
+  return [
+    ...points.flatMap((point): Note[] => {
+      const { failed } = point;
+      if (failed === null) return [];
+      return [
+        {
+          text: `${share(failed, point)} failed, the first with ${failed.violation}`,
+          replay: failed.replay,
+          isFailure: true,
+        },
+      ];
+    }),
+    ...points.flatMap((point) => {
+      const { unconverged } = point;
+      if (unconverged === null || unconverged.replay === point.failed?.replay) return [];
+      return { text: `${share(unconverged, point)} never converged`, replay: unconverged.replay };
+    }),
+  ];
+}
+
+/** A note for each known limitation that runs relied on, for ends that were not judged, and for each caveat. */
+export function generalNotes({ points }: SweepResults, shown: readonly FigureName[]): Note[] {
+  const noteOf = (all: readonly SomeSeeds[], text: (runs: string) => string): Note[] => {
+    const runs = all.reduce((sum, { seeds }) => sum + seeds, 0);
+    return all[0] === undefined
+      ? []
+      : [{ text: text(`${countText(runs, "run")} at ${countText(all.length, "point")}`), replay: all[0].replay }];
+  };
+  const limitations = points.flatMap((point) => point.limitations);
+  const headlines = new Map(limitations.map(({ id, headline }) => [id, headline]));
+  const caveats = new Set(points.flatMap(({ figures }) => shown.flatMap((name) => figures[name]?.caveat ?? [])));
+  return [
+    ...[...headlines].flatMap(([id, headline]) =>
+      noteOf(
+        limitations.filter((one) => one.id === id),
+        (runs) => `${runs} relied on the known limitation ${id}: ${headline}`,
+      ),
+    ),
+    ...noteOf(
+      points.flatMap(({ unjudged }) => unjudged ?? []),
+      (runs) => `No oracle judged the end of ${runs}.`,
+    ),
+    ...[...caveats].map((caveat) => ({ text: `* ${caveat}` })),
+  ];
+}
