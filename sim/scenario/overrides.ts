@@ -41,6 +41,8 @@ export function overridden(content: object, file: string, overrides: readonly st
       return invalid(`The value of ${override} is not valid YAML.`, "close each bracket and quote that it opens");
     for (const path of paths) {
       const earlier = setBy.get(pathText(path));
+      if (earlier === name)
+        return invalid(`${name} is set twice.`, "keep one --set; a sweep takes values with commas between");
       if (earlier !== undefined)
         return invalid(`Both ${earlier} and ${name} set ${pathText(path)}.`, "leave out one of the two");
       setBy.set(pathText(path), name);

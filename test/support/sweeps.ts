@@ -15,7 +15,7 @@ steps:
   - {at: 20s, fault: loss, share: 5%}
   - {at: 21s, do: publish, on: b1, says: x}
 expect: [{at: 80s, expect: {that: one policy everywhere}}]
-settle: 1s
+settle: 1m
 `;
 
 /** A folder that has `sweptScenario` as `my scenario.yaml`. */

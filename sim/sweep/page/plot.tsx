@@ -148,7 +148,8 @@ function asButtons(
 
 /** The ends of the scale, and the height above them at which `never` is drawn. */
 function heightsOf(values: readonly number[]): { isLog: boolean; bottom: number; top: number; never: number } {
-  const [least, most] = [Math.min(...values), Math.max(0, ...values)];
+  const least = Math.min(...values);
+  const most = Math.max(0, ...values);
   if (least <= 0 || most <= linearMax * least) {
     const top = most === 0 ? 1 : 1.05 * most;
     return { isLog: false, bottom: 0, top, never: 1.15 * top };
