@@ -1,6 +1,6 @@
 # vigosim sweep scenarios/sweeps/tier1.yaml --set tier1=2s,5s,10s,30s,60s
 name: what heartbeats cost and gain
-about: Three or more bolts write under loss, where a heartbeat reveals a write that was missed. Then b3 is cut off for five minutes, while the others write. The interval tier1 decides how soon it is marked as stale, and how much the bolts send.
+about: Three or more bolts write under heavy loss. Then b3 is cut off for five minutes, while the others write. The interval tier1 decides how soon it is marked as stale, and how much the bolts send.
 bolts: {count: 5, tier1: 30s}
 steps:
   - {at: 0s, do: found, on: b1}

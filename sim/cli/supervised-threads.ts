@@ -2,7 +2,6 @@
  * Plays the orders of a long command in threads, until they or the time run out. It shows the progress, and gives up a
  * run that hangs. `vigosim fuzz`, `campaign` and `sweep` all play this way.
  */
-import { countText } from "../../src/adapters/wording/amount-text.ts";
 import { spanText } from "../report/verdict-text.ts";
 import { progressEveryMs, withProgress } from "./progress.ts";
 import { hangMs, inThreads, LostOrder } from "./threads.ts";
@@ -23,8 +22,8 @@ export interface Limits {
 interface Work<Order, Result> {
   /** The program of the threads. Its data is an `Int32Array`, whose first number becomes 1 when the time is over. */
   readonly program: URL;
-  /** What the lines of progress call an order. */
-  readonly noun: string;
+  /** How a line of progress says that so many orders are done. */
+  readonly doneText: (done: number) => string;
   /** The result of an order that hung or ran out of memory. */
   readonly lost: (order: Order, why: string) => Result;
   /** Sees each result of a thread as it arrives, before the next order is taken. Returns whether it is a failure. */
@@ -38,7 +37,7 @@ const overtimeMs = 60_000;
 /** Yields the results in the sequence of the orders. */
 export async function* supervised<Order, Result>(
   orders: Iterable<Order>,
-  { program, noun, lost, onResult }: Work<Order, Result>,
+  { program, doneText, lost, onResult }: Work<Order, Result>,
   { jobs, minutes = Infinity, stop, count, printsEach = false, realCrypto = false }: Limits,
 ): AsyncGenerator<Result> {
   const slowness = realCrypto ? 10 : 1;
@@ -60,7 +59,7 @@ export async function* supervised<Order, Result>(
   const barLength = process.stderr.isTTY && minutes === Infinity ? (count ?? 0) : 0;
   const showProgress = (): void => {
     if (printsEach || barLength > 0 || isOver()) return;
-    process.stderr.write(`${spanText(performance.now() - beganMs)}: ${countText(played, noun)}, ${failed} failed\n`);
+    process.stderr.write(`${spanText(performance.now() - beganMs)}: ${doneText(played)}, ${failed} failed\n`);
   };
 
   const stopFlag = new Int32Array(new SharedArrayBuffer(4));

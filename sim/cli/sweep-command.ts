@@ -6,6 +6,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join, parse } from "node:path";
 import { Option, type Command } from "commander";
+import { countText } from "../../src/adapters/wording/amount-text.ts";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
 import { softwareVersion } from "../../src/core/kernel/software-version.ts";
 import { figureNames } from "../figures/table.ts";
@@ -157,7 +158,7 @@ function playRuns(
   }
   const work = {
     program: new URL("./sweep-worker.js", import.meta.url),
-    noun: "run",
+    doneText: (done: number) => `${played + done} of ${countText(end - first, "run")}`,
     lost: (_: SweepOrder, why: string) => unmeasured(`lost: ${why}`),
     onResult: ({ run }: Measured) => run.failed === true,
   };

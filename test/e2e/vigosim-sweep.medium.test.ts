@@ -42,6 +42,15 @@ test("failed seeds show in the table, with a command that fails again", () => {
   ]);
 });
 
+test("a known limitation that runs rely on is named, and fails them if asked", () => {
+  const cwd = sweepFolder();
+  const line = "vigosim sweep scenarios/limits/a-cut-names-a-pin.yaml --seeds 1..1";
+  const { status, stdout } = typed(cwd, line);
+  expect([status, stdout]).toEqual([0, expect.stringMatching(/relied on the known limitation cut-unknown: \S/u)]);
+  const { points } = resultsOf(cwd, `${line} --fail-on-limitations`);
+  expect(typed(cwd, points[0]?.failed?.replay ?? "").status).toBe(1);
+});
+
 test("a sweep that is cut short goes on where it ended, but not with a changed scenario", () => {
   const cwd = sweepFolder();
   const cut = resultsOf(cwd, `${sweep} --out here --jobs 1 --minutes 0.001`);
