@@ -8,7 +8,7 @@ const { open } = sharedBrowser();
 
 test("each point of a plot gives the command of its worst seed, without a network", async () => {
   const cwd = sweepFolder();
-  const grid = "--set loss=0,99.9% --set bolts=2,3 --set tier1=10,30s --seeds 1..2";
+  const grid = "--set loss=0,99.9% --set bolts=2,3 --set tier1=10,30s --set settle=1s --seeds 1..2";
   const { points } = JSON.parse(
     typed(cwd, `vigosim sweep 'my scenario.yaml' ${grid} --out here -o json`).stdout,
   ) as SweepResults;
@@ -19,10 +19,10 @@ test("each point of a plot gives the command of its worst seed, without a networ
   expect(await plot.getByRole("button").count()).toBe(4);
   expect(await plot.getByText("never", { exact: true }).count()).toBe(1);
 
-  await plot.getByRole("button", { name: "loss=0% bolts=3 tier1=10s" }).click();
+  await plot.getByRole("button", { name: "loss=0% bolts=3 tier1=10s" }).focus();
   expect(await plot.locator("code").innerText()).toBe(points[2]?.figures.write_worst?.replay);
   await page.getByRole("combobox", { name: "tier1" }).selectOption("30s");
-  await plot.getByRole("button", { name: "loss=99.9% bolts=2 tier1=30s" }).focus();
+  await plot.getByRole("button", { name: "loss=99.9% bolts=2 tier1=30s" }).click();
   await expect.poll(() => plot.getByRole("status").innerText()).toMatch(/the worst is never.*2 of 2 seeds failed/su);
 
   await page.getByRole("combobox", { name: "Across" }).selectOption("tier1");

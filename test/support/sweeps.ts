@@ -6,7 +6,7 @@ import { tempFolder } from "./temp-folder.ts";
 
 const program = join(import.meta.dirname, "../../.build/run/sim/main.js");
 
-/** With a loss of 100% its write never arrives, and its expectation fails. */
+/** With a loss of 100% its write does not arrive, and its expectation fails. */
 export const sweptScenario = `name: "</script><img src=x>"
 bolts: {count: 2}
 steps:
