@@ -110,8 +110,8 @@ function Chosen({ figure: { name, unit }, point }: { readonly figure: Figure; re
       {one && (
         <p>
           {pointText(point)}: the median of {one.seeds} seeds is {figureText(one.median, unit)}, and the worst is{" "}
-          {figureText(one.worst, unit)}
-          {one.never > 0 && `, as in ${one.never} of them`}. {one.caveat}
+          {figureText(one.worst, unit)}.{one.never > 0 && ` It never ended in ${one.never} of them.`}
+          {one.caveat !== undefined && ` Note that ${one.caveat}.`}
           <code>{one.replay}</code>
         </p>
       )}

@@ -69,7 +69,8 @@ export function drawPlot(figure: Figure, { across, lines, points }: Slice, onCho
     y: {
       type: isLog ? "log" : "linear",
       domain: [bottom, hasNever ? never : top],
-      ticks: ticksOf(isLog, bottom, top),
+      // Times and counts are printed in whole units, so a tick between two would repeat its neighbor.
+      ticks: ticksOf(isLog, bottom, top).filter((tick) => figure.unit.endsWith("/s") || Number.isInteger(tick)),
       tickFormat: (value: number) => figureText(value, figure.unit),
       label: isLog ? "logarithmic" : null,
       labelArrow: false,
