@@ -41,8 +41,9 @@ export function playAround(order: AroundOrder, host: SeedHost): SeedResult {
   const result = { ...unaimed, counts, reached: played.excused.map(excuseEntry), report: played.result };
   const sentence = failureKeyOf(played.violations);
   if (sentence === null) return { ...result, failure: null, shrunk: null };
-  const key = `${around.slug} ${sentence}`;
-  const known = findCause(order.known, key, faultsIn(played.script));
+  // One bug may fail many files, whereas an expectation belongs to its own.
+  const key = played.violations[0]?.oracle === "expect" ? `${around.slug} ${sentence}` : sentence;
+  const known = findCause(order.known, key, kindsIn(played.script));
   if (known !== undefined) return { ...result, failure: { ...known, count: 1, seeds: [seed] }, shrunk: null };
   const untilMs = host.nowMs() + shrinkMs;
   const isStopped = (): boolean => host.isStopped() || host.nowMs() > untilMs;
@@ -68,15 +69,15 @@ function scriptOf({ file, content }: WrittenFile): Script {
   return script;
 }
 
-function faultsIn({ scenario }: Script): string[] {
-  return [...new Set(scenario.steps.flatMap((event) => ("fault" in event ? event.fault : [])))].sort();
+function kindsIn({ scenario }: Script): string[] {
+  return [...new Set(scenario.steps.map((event) => ("do" in event ? event.do : event.fault)))].sort();
 }
 
 function causeOf({ around, seed }: AroundOrder, failure: Pick<Cause, "key" | "message">, script: Script): Cause {
   const content = { ...script.content, ...(around.savedStacks !== null && { stacks_in: around.savedStacks }) };
   return {
     ...failure,
-    needs: faultsIn(script),
+    needs: kindsIn(script),
     file: `around-${around.slug}-${seed}.yaml`,
     scenario: contentText(content, `Made by: vigosim fuzz ${quoted(around.file)} --seed ${seed}`),
     count: 1,

@@ -92,7 +92,7 @@ console.log(JSON.stringify({
 export function libraryTests(installed: string): void {
   test("the library exports what is promised, and does nothing on import; deep paths still resolve", () => {
     const node = project(installed, { "imports.mjs": imports });
-    expect(node("imports.mjs")).toBe("fuzz loadScenario plantBug play scenarioText scenarios start\n");
+    expect(node("imports.mjs")).toBe("fuzz loadScenario plantBug play scenarioText scenarios shrink start\n");
   });
 
   test("the types of the library compile in a strict project that has no other package", () => {
