@@ -51,13 +51,21 @@ export class Addresses {
     if (saved === null || saved.fallback === null) return false;
     const { endpoints } = saved.fallback.message;
     const known = [saved.assignment.message, ...endpoints].flatMap(({ addresses }) => addresses);
-    const members = healthy.filter((one) => one.isServing());
+    const members = healthy.filter((one) => one.isServing() && !this.#isOutOfTouch(one, healthy));
     const hasMoved = ({ id, config }: SimProcess): boolean =>
       endpoints.some(({ bolt, addresses }) => bolt === id && addresses.length > 0) &&
       !config.addresses.grpc.some((at) => known.includes(at));
     if (members.length === 0 || !members.every(hasMoved)) return false;
     const moves = members.flatMap((one) => this.#moves.get(one) ?? []);
     return !wasAnswered(envoy, moves, world) && !hadTimeToAsk(known, moves, world);
+  }
+
+  /** Whether a server was removed without learning of that, and knows the new address of no other. */
+  #isOutOfTouch(server: SimProcess, healthy: readonly SimProcess[]): boolean {
+    const isRemoved = healthy.some(
+      (one) => one.bolt()?.roster.view().byId.get(server.id)?.standing.status === "removed",
+    );
+    return isRemoved && ![...this.#moves.values()].some(({ knownUs }) => knownUs.has(server));
   }
 }
 
