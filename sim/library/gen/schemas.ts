@@ -113,7 +113,7 @@ export type Step = {
     }
   | {
       /** Each server gets an invite of its own and joins with it, one after the other. */ readonly do: "admit";
-      /** The servers that join. */ readonly bolts: string | ReadonlyArray<string>;
+      /** The servers that join; `all` stands for b1, b2, ... without the one that invites. */ readonly bolts: string | ReadonlyArray<string>;
       /** The bolt that invites. */ readonly by: string;
     }
   | {
@@ -1418,38 +1418,34 @@ export type Fault = {
 );
 
 /** A state, and when it has to hold. */
-export type Expectation = (
+export type Expectation = {
+  /** It also has to hold when `vigosim fuzz FILE` adds random faults. */ readonly despite_faults?: boolean;
+} & (
   | {
       readonly always: State;
       /** Earlier checks do not count. */ readonly from?: string;
       /** Later checks do not count. */ readonly until?: string;
-      /** It also has to hold when `vigosim fuzz FILE` adds random faults. */ readonly despite_faults?: boolean;
     }
   | {
       readonly never: State;
       /** Earlier checks do not count. */ readonly from?: string;
       /** Later checks do not count. */ readonly until?: string;
-      /** It also has to hold when `vigosim fuzz FILE` adds random faults. */ readonly despite_faults?: boolean;
     }
   | {
       readonly sometimes: State;
       /** Earlier checks do not count. */ readonly from?: string;
       /** Later checks do not count. */ readonly until?: string;
-      /** It also has to hold when `vigosim fuzz FILE` adds random faults. */ readonly despite_faults?: boolean;
     }
   | {
       readonly finally: State;
-      /** It also has to hold when `vigosim fuzz FILE` adds random faults. */ readonly despite_faults?: boolean;
     }
   | {
       /** Allowed: up to 3650d. */ readonly at: string;
       readonly expect: State;
-      /** It also has to hold when `vigosim fuzz FILE` adds random faults. */ readonly despite_faults?: boolean;
     }
   | {
       readonly within: string;
       readonly expect: State;
-      /** It also has to hold when `vigosim fuzz FILE` adds random faults. */ readonly despite_faults?: boolean;
     }
   | {
       /** A figure of the whole run. */ readonly figure: "write_median" | "write_worst" | "writes_never" | "heal" | "link_down_median" | "link_down_worst" | "stale_median" | "stale_worst" | "unserved_median" | "unserved_worst" | "machines_unserved" | "messages_sent" | "messages_received" | "bytes_sent" | "bytes_received";
