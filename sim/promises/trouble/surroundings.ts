@@ -178,12 +178,15 @@ export class Surroundings {
 
   /** The intervals of heartbeats of which one is in effect: a reload may have been refused, or have no answer. */
   intervalsUs(server: SimProcess): number[] {
-    let intervalsUs = [this.#startIntervalsUs[server.index] ?? server.config.tier1Us];
+    let possible = [{ intervalUs: this.#startIntervalsUs[server.index] ?? server.config.tier1Us, answeredUs: -1 }];
     for (const { sent, intervalUs } of this.#reloads[server.index] ?? []) {
       const outcome = sent.epoch === server.epoch() ? outcomeOf(sent) : "refused";
-      if (outcome !== "refused") intervalsUs = outcome === "confirmed" ? [intervalUs] : [...intervalsUs, intervalUs];
+      if (outcome === "refused") continue;
+      // Of two reloads that were under way at once, the server may have taken either last.
+      if (outcome === "confirmed") possible = possible.filter(({ answeredUs }) => answeredUs >= sent.sentUs);
+      possible.push({ intervalUs, answeredUs: sent.answeredUs ?? -1 });
     }
-    return intervalsUs;
+    return possible.map(({ intervalUs }) => intervalUs);
   }
 
   /** The longest interval of heartbeats at the last sample. */
