@@ -43,7 +43,7 @@ export interface ReconcileRequest {
   readonly digest: string;
 }
 
-/** The reply for the authors in the range of the request. */
+/** The reply for the authors in the range of the request, or for the first of them if it is behind in very many logs. */
 export interface ReconcileReply extends AuthorRange {
   /** Rows that the requester lacks, in row order; empty when the responder is behind in any log. */
   readonly rows: readonly SignedRow[];
@@ -136,6 +136,10 @@ export function answerReconcile(roster: Roster, request: ReconcileRequest, limit
   const stamps = compareProfileStamps(roster, vector);
   const isBehind = compared.behind.length > 0;
   const behind = firstPage(compared.behind, limitBytes / 4, headsBytes);
+  // The same logs would fill every later reply, as long as their offered rows wait for those of a log that is left out.
+  const last = behind.more ? behind.page.at(-1) : undefined;
+  if (last !== undefined)
+    return answerReconcile(roster, { digest, vector: { ...vector, upTo: last.author } }, limitBytes);
   const missingProfiles = firstPage(stamps.missing, limitBytes / 4, () => idEntryBytes);
   const left = limitBytes - behind.bytes - missingProfiles.bytes;
   const missing = isBehind ? [] : missingFrom(compared.starts, compared.known, index, (id) => view.counts(id));

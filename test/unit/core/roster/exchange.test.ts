@@ -344,3 +344,16 @@ test("the ancestry of an ADMIT is a roster of its own, and no row more than it n
   expect(alone.merged).toEqual(chain);
   expect(alone.waiting).toBe(0);
 });
+
+test("RO-11 an exchange ends although its offers depend on a log that a full reply leaves out", () => {
+  const names = ["b", "c", "d", "e", "f"];
+  const script = spanner(...names);
+  const before = [...script.rows];
+  // Each row has seen all before it, so the first logs of the reply need rows of the last.
+  for (const name of ["a", ...names].toSorted((a, b) => (keyOf(a) < keyOf(b) ? 1 : -1)))
+    script.claim(name, [`*.${name}.test`]);
+  const asker = rosterOf(script.rows);
+  const responder = rosterOf(before);
+  exchange(asker, responder, 600);
+  expect(responder.digest()).toBe(asker.digest());
+});
