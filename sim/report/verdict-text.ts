@@ -225,7 +225,11 @@ function figuresOf({ on, simulated_ms, wall_ms, events, fingerprint }: RunReport
 /** The summary, unless the line of a single run says it all. */
 export function summaryOf(runs: readonly RunReport[], hasUnprinted = false): string {
   const failed = runs.filter(({ ok }) => !ok).length;
-  const lines = [...limitationSummary(runs), `${runs.length - failed} passed, ${failed} failed`];
+  // The summary of random scenarios, which have no file, counts their limitations itself.
+  const lines = [
+    ...limitationSummary(runs.filter(({ file }) => file !== "")),
+    `${runs.length - failed} passed, ${failed} failed`,
+  ];
   return runs.length < 2 && !hasUnprinted ? "" : `${lines.join("\n")}\n`;
 }
 
