@@ -170,7 +170,7 @@ test("SM-9 outage-blamed-on-version does not excuse a machine whose bolt was in 
     (run, second) => {
       if (second < 20) return;
       const machine = machineOf(run);
-      machine.isCutOff = () => second >= 75 && second < 200 && machine.work?.guard?.phase !== "trial";
+      machine.isCutOff = () => second >= 75 && second < 200 && machine.work?.guard?.phase !== "trying";
     },
   );
   expect(found(verdict)).toMatch(/R3 .* for an outage, although b1 was in reach/u);

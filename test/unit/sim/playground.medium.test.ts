@@ -3,7 +3,6 @@ import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { applyClick, type Click } from "../../../sim/playground/clicks.ts";
 import { playText } from "../../../sim/playground/play-text.ts";
-import { loadScenario } from "../../../sim/scenario/load.ts";
 import { withItem, withKey } from "../../../sim/playground/yaml-edits.ts";
 import { fieldAt, linkFaultsAt, machinesAt, rosterGroups, strikes } from "../../../sim/report/snapshot.ts";
 
