@@ -7,7 +7,7 @@ import type { Sample } from "./figures.ts";
 import type { DelayName } from "./table.ts";
 
 interface Doubt {
-  /** The largest loss on streams at which simulated and real times were measured to agree. */
+  /** The largest loss on streams at which the simulated time can be trusted. */
   readonly perMillion: number;
   readonly text: string;
 }
@@ -21,7 +21,7 @@ const doubts: Record<DelayName, Doubt> = {
   write_spread: heavyLoss,
   heal: {
     perMillion: 0,
-    text: "real servers can take seconds longer, since loss also strikes the handshakes of real connections",
+    text: "real servers can take longer, since loss strikes the handshakes of real connections and spares simulated ones",
   },
   link_down: heavyLoss,
   stale: heavyLoss,

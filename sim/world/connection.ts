@@ -52,10 +52,17 @@ export interface NetworkContext {
   readonly traffic: Traffic;
 }
 
-type Message =
-  | { readonly type: "say"; readonly packet: Packet<Frame> }
-  | ({ readonly type: "request"; readonly packet: Packet<Frame>; readonly timeout: Micros } & OfCall)
-  | ({ readonly type: "reply"; readonly packet: Carried<Frame>; readonly cargo?: Cargo | undefined } & OfCall);
+type Message = Sent &
+  (
+    | { readonly type: "say"; readonly packet: Packet<Frame> }
+    | ({ readonly type: "request"; readonly packet: Packet<Frame>; readonly timeout: Micros } & OfCall)
+    | ({ readonly type: "reply"; readonly packet: Carried<Frame>; readonly cargo?: Cargo | undefined } & OfCall)
+  );
+
+interface Sent {
+  /** Its size as the traffic counts it, set when it is sent. */
+  countedBytes: number;
+}
 
 interface OfCall {
   readonly id: number;
@@ -151,7 +158,7 @@ export class Connection {
   }
 
   send(from: number, packet: Packet<Frame>): void {
-    if (this.carries(packet)) this.#send(this.sideOf(from), { type: "say", packet });
+    if (this.carries(packet)) this.#send(this.sideOf(from), { type: "say", packet, countedBytes: 0 });
   }
 
   /** Sends a request from the machine with the index `from`. `done` gets the reply, a timeout or the stream's end. */
@@ -167,7 +174,7 @@ export class Connection {
     const { loop } = this.#network;
     const to = this.peerOf(from).index;
     const onLate = (): void => this.#endCall(id, { ok: false, why: "late", perhapsDone: true });
-    this.#send(side, { type: "request", id, isTransfer, packet, timeout });
+    this.#send(side, { type: "request", id, isTransfer, packet, timeout, countedBytes: 0 });
     if (!isTransfer || this.#ways === null) {
       this.#calls.set(id, { side, done });
       return loop.schedule(loop.nowUs + timeout, events.timeout, from, to, onLate);
@@ -186,7 +193,7 @@ export class Connection {
     const end = this.ends[side];
     if (!this.isOpen || !end.isUp || end.epoch !== end.endpoint.epoch()) return;
     const from = this.ends[side === 0 ? 1 : 0].endpoint.id;
-    this.#network.traffic.onFrame(end.endpoint.index, "received", message.packet);
+    this.#network.traffic.onFrameReceived(end.endpoint.index, message.countedBytes);
     switch (message.type) {
       case "say":
         if (end.isAnnounced) end.endpoint.run((driver) => driver.onMessage(from, this.#arrival(message.packet)));
@@ -260,7 +267,7 @@ export class Connection {
     const served = isTransfer ? end.servedTransfers : end.served;
     const isBusy = this.#isFull(served, isTransfer ? servedTransfersMax : servedCallsMax);
     const refusal = isBusy ? busyReply : end.isAnnounced ? null : refuse(arrival);
-    if (refusal !== null) return this.#send(side, { type: "reply", id, isTransfer, packet: refusal });
+    if (refusal !== null) return this.#send(side, { type: "reply", id, isTransfer, packet: refusal, countedBytes: 0 });
     served.set(message.id, this.#network.loop.nowUs + message.timeout);
     endpoint.run((driver) => {
       driver.onRequest({ type: "bolt", bolt: from }, arrival, message.timeout, (reply) => {
@@ -273,6 +280,7 @@ export class Connection {
           isTransfer,
           cargo: this.#ways === null ? undefined : cargoAskedFor(message.packet.message),
           packet: this.#network.inBytes ? { bytes: reply.bytes() } : reply,
+          countedBytes: 0,
         });
       });
     });
@@ -293,7 +301,7 @@ export class Connection {
     const to = from === 0 ? 1 : 0;
     this.#network.loop.probe?.network?.onFrame(this.ends[from].endpoint.index, this.ends[to].endpoint.index, message);
     if (!this.isOpen) return;
-    this.#network.traffic.onFrame(this.ends[from].endpoint.index, "sent", message.packet);
+    message.countedBytes = this.#network.traffic.onFrameSent(this.ends[from].endpoint.index, message.packet);
     const { blocked } = this.ends[to];
     if (!this.#isCut(to) && blocked.length === 0) return this.#carry(to, message, 0);
     this.#network.conditions.strike(this.ends[from].endpoint.index, this.ends[to].endpoint.index, "cut");

@@ -1,9 +1,10 @@
 /**
  * Counts the messages between bolts, and their encoded sizes. A datagram counts once for its sender, however many hear
- * it. Messages that travel by reference are encoded only to be measured.
+ * it. Messages that travel by reference count with the size that they would have.
  */
 import type { DatagramMessage, Packet } from "../../src/core/driver/codec.ts";
 import type { Frame } from "../../src/core/wire/frame.ts";
+import { frameSize } from "./frame-size.ts";
 
 export const leftOutOfTraffic =
   "the headers of IP, TCP, UDP, TLS and HTTP/2, handshakes, keepalives, retransmissions, joins, and agents";
@@ -17,13 +18,12 @@ export type Carried<Message> = Packet<Message> | { readonly bytes: Uint8Array };
 type Direction = "sent" | "received";
 
 export class Traffic {
-  /** Encoding takes time, which a run saves if nobody reads its bytes. */
+  /** Finding sizes takes time, which a run saves if nobody reads its bytes. */
   countsBytes = true;
   readonly #inBytes: boolean;
   readonly #bolts: Record<Direction, Tally>[] = [];
-  /** Most messages are heartbeats, whose size follows from that of their signed part. */
+  /** The size of a heartbeat or a row in a datagram follows from that of its signed part. */
   readonly #datagramSizes: number[] = [];
-  readonly #frameSizes: number[] = [];
 
   constructor(inBytes: boolean) {
     this.#inBytes = inBytes;
@@ -41,22 +41,33 @@ export class Traffic {
   onDatagram(bolt: number, direction: Direction, packet: Carried<DatagramMessage>): void {
     const tally = this.of(bolt)[direction];
     tally.messages++;
-    if (!this.countsBytes) return;
-    if (!("message" in packet)) tally.bytes += packet.bytes.length;
-    else tally.bytes += this.#sizeOf(packet, packet.message, this.#datagramSizes);
+    if (this.countsBytes) tally.bytes += "message" in packet ? this.#datagramSize(packet) : packet.bytes.length;
   }
 
-  onFrame(bolt: number, direction: Direction, packet: Carried<Frame>): void {
-    const tally = this.of(bolt)[direction];
-    tally.messages++;
-    if (!this.countsBytes) return;
-    if (!("message" in packet)) tally.bytes += packet.bytes.length;
-    else if (packet.message.type !== "notification" || packet.message.heldMs > 0) tally.bytes += packet.bytes().length;
-    else tally.bytes += this.#sizeOf(packet, packet.message.message, this.#frameSizes);
+  /** Returns the size, which `onFrameReceived` takes. */
+  onFrameSent(bolt: number, packet: Carried<Frame>): number {
+    const { sent } = this.of(bolt);
+    sent.messages++;
+    if (!this.countsBytes) return 0;
+    const bytes = !("message" in packet)
+      ? packet.bytes.length
+      : this.#inBytes
+        ? packet.bytes().length
+        : frameSize(packet);
+    sent.bytes += bytes;
+    return bytes;
   }
 
-  #sizeOf(packet: Packet<unknown>, message: DatagramMessage, sizes: number[]): number {
-    if (this.#inBytes || message.type !== "beacon") return packet.bytes().length;
-    return (sizes[message.beacon.bytes.length] ??= packet.bytes().length);
+  onFrameReceived(bolt: number, bytes: number): void {
+    const { received } = this.of(bolt);
+    received.messages++;
+    received.bytes += bytes;
+  }
+
+  #datagramSize(packet: Packet<DatagramMessage>): number {
+    const { message } = packet;
+    const signed = message.type === "beacon" ? message.beacon : message.type === "row" ? message.row : null;
+    if (this.#inBytes || signed === null) return packet.bytes().length;
+    return (this.#datagramSizes[signed.bytes.length] ??= packet.bytes().length);
   }
 }

@@ -30,11 +30,16 @@ const frames: Codec<Frame, wire.Frame["frame"]> = union("a frame", {
   copy: copyPart,
 });
 
+/** The frame as a message of its schema. */
+export function packFrame(frame: Frame): wire.Frame {
+  return { $typeName: wire.FrameSchema.typeName, frame: frames.pack(frame) };
+}
+
 /**
  * The frame as bytes. A reply that does not fit a frame is refused instead, so that its caller does not wait.
  */
 export function encodeFrame(frame: Frame): Uint8Array {
-  const bytes = toBinary(wire.FrameSchema, { $typeName: wire.FrameSchema.typeName, frame: frames.pack(frame) });
+  const bytes = toBinary(wire.FrameSchema, packFrame(frame));
   if (frame.type !== "reply" || bytes.length <= frameBytesMax) return bytes;
   const message = `The answer has ${bytes.length} bytes, more than a message between bolts may have.`;
   const refusal = { code: "ANSWER_TOO_LARGE", message, next: "ask that bolt itself with vigocli" } as const;
