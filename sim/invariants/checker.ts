@@ -317,6 +317,8 @@ export class Checker {
     const wereOut = new Set([...this.#everFenced, ...Array.from(this.#removed, ({ id }) => id)]);
     const unreachable = new Set<SimEnvoy>();
     const others: SimEnvoy[] = [];
+    const isUnserved = (envoy: SimEnvoy): boolean =>
+      Placements.atEnd([envoy], servers, loop.nowUs, quietUs, processes).length > 0;
     for (const envoy of machines) {
       if (waitsByRule(envoy, envoys, servers)) this.excuse("machine-unconfirmed", [envoy]);
       if (hasLostItsName(envoy, servers)) this.excuse("hostname-taken", [envoy]);
@@ -326,7 +328,8 @@ export class Checker {
           ? "agent-at-clone"
           : this.#addresses.haveAllChanged(envoy, servers, world) && "all-addresses-changed";
       if (limitation === false) others.push(envoy);
-      else if (Placements.atEnd([envoy], servers, loop.nowUs, quietUs, processes).length > 0)
+      // A machine that knows no address has lost its servers, however soon the run ends.
+      else if (limitation === "all-addresses-changed" ? envoy.isHealthy() : isUnserved(envoy))
         this.excuse(limitation, [envoy]);
       if (limitation !== false && limitation !== "all-addresses-changed") unreachable.add(envoy);
     }

@@ -41,7 +41,7 @@ const servedWithin = 3;
 /** The time for which a running server that is no member has an agent wait. */
 const outsiderWaitUs = 30_000_000;
 /** An agent makes each wait up to a tenth longer. */
-const jitter = 1.1;
+export const agentJitter = 1.1;
 
 export class Placements {
   readonly #highest = new Map<SimEnvoy, Placement>();
@@ -307,7 +307,7 @@ function roundUs({ saved, interval }: SimEnvoy, healthy: readonly SimProcess[]):
     const isOutsider = outsiders.some(({ config }) => addresses.some((at) => config.addresses.grpc.includes(at)));
     return isOutsider ? Math.max(intervalUs, outsiderWaitUs) : intervalUs;
   });
-  return jitter * waits.reduce((sum, waitUs) => sum + waitUs, intervalUs);
+  return agentJitter * waits.reduce((sum, waitUs) => sum + waitUs, intervalUs);
 }
 
 /**

@@ -6,9 +6,10 @@
 import { append } from "../../src/core/kernel/collections.ts";
 import { isLost } from "../../src/core/roster/view.ts";
 import { limitations } from "../invariants/gen/limitations.ts";
-import { machinesApart } from "../invariants/placements.ts";
+import { agentJitter, machinesApart } from "../invariants/placements.ts";
 import { endOf, endOfFault } from "../scenario/bounds.ts";
 import type { Fault } from "../scenario/fault-forms.ts";
+import type { Scenario, ScenarioEvent } from "../scenario/grammar.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import { shareKey, type SimProcess } from "../world/process.ts";
 import { canLink, reachesBolt, sidesOf, type Side } from "../world/sides.ts";
@@ -60,6 +61,8 @@ export const lastingFaultUs = 300_000_000;
 const detourUs = 60_000_000;
 /** The time in which what has waited for a full line takes effect. */
 const afterFullLineUs = 15_000_000;
+/** The time that an agent's three failed requests take, after which it counts its bolt as gone. */
+const givingUpUs = 60_000_000;
 
 export function endingOf(run: ScenarioRun): Ending {
   const { world, checker } = run;
@@ -70,7 +73,7 @@ export function endingOf(run: ScenarioRun): Ending {
     running.filter((one) => !one.isPaused() && !unable.has(one)),
     world,
   );
-  const { waiting, takers } = waitingMachines(world, groups, endless.length > 0 || groups.length > 1);
+  const { waiting, takers } = waitingMachines(run, groups, endless.length > 0 || groups.length > 1);
   const known = { waiting: byBolt(waiting), unable: [...unable.keys()] };
   const nothing = (unjudged: string, state: Ending["state"] = "unjudged"): Ending => {
     return { sides: [], state, unjudged, ...known };
@@ -158,10 +161,10 @@ interface Awaited {
 
 /**
  * The one rule for the machines whose own bolt a fault keeps away. Such a machine waits, unless bolts that it reaches
- * have confirmed that they take over: then that group has to serve it.
+ * have confirmed that they take over: then that group has to serve it, once the machine has had the time to ask.
  */
 function waitingMachines(
-  world: SimWorld,
+  { world, scenario }: ScenarioRun,
   groups: readonly (readonly SimProcess[])[],
   isCut: boolean,
 ): { readonly waiting: Map<SimEnvoy, Awaited>; readonly takers: Map<SimEnvoy, readonly SimProcess[] | undefined> } {
@@ -184,10 +187,27 @@ function waitingMachines(
         group.every((one) => one === bolt || !one.isServing() || reachesBolt(envoy, one, world.conditions)),
     );
     const isUnordered = because === "down" && !bolt.isLeftDown;
-    if (taker === undefined && !isUnordered) waiting.set(envoy, { bolt, because });
+    const isEarly = taker !== undefined && world.loop.nowUs < lossOf(bolt, scenario) + askingUs(envoy, taker, scenario);
+    if ((taker === undefined || isEarly) && !isUnordered) waiting.set(envoy, { bolt, because });
     else if (isCut) takers.set(envoy, taker ?? groups[0]);
   }
   return { waiting, takers };
+}
+
+/** The time of the last step that may have taken the bolt from its machines, or given them to another. */
+function lossOf({ name }: SimProcess, { steps }: Scenario): number {
+  const isLoss = (step: ScenarioEvent): boolean =>
+    ("bolt" in step && step.bolt === name) || ("do" in step && step.do === "promote");
+  return Math.max(0, ...steps.filter(isLoss).map(({ at }) => at));
+}
+
+/** The time in which a machine gives its own bolt up, and asks one of `takers`. Each other bolt may cost it an interval. */
+function askingUs({ saved, interval }: SimEnvoy, takers: readonly SimProcess[], { bolts }: Scenario): number {
+  const owner = saved?.receipt.message.placement.owner;
+  const others = saved?.fallback?.message.endpoints.filter(
+    ({ bolt }) => bolt !== owner && !takers.some(({ id }) => id === bolt),
+  );
+  return givingUpUs + agentJitter * (interval ?? bolts.checkin) * (1 + (others?.length ?? 0));
 }
 
 /** A machine that is off, or has been removed, waits for nothing. */

@@ -137,6 +137,19 @@ test.each([
   expect(cited(verdict)).toEqual([]);
 });
 
+test("all-addresses-changed is named although the run ends before the machine's next check-in", () => {
+  const { limitations } = playLines([
+    "name: all move",
+    "bolts: {count: 2}",
+    "steps:",
+    "  - {at: 0s, do: found, on: b1}",
+    "  - {at: 1s, do: admit, bolts: b2, by: b1}",
+    `  - ${enroll}`,
+    "  - {at: 10m, fault: move, bolts: [b1, b2]}",
+  ]);
+  expect(limitations).toMatchObject([{ id: "all-addresses-changed", machines: [web] }]);
+});
+
 test("SM-9 dead-machine-keeps-place is not excused by a server that is down and never had the machine", () => {
   const verdict = played(
     [

@@ -82,6 +82,7 @@ function askOthers(room: GossipRoom, id: BoltId, peer: Peer, round: Micros, ctx:
   const others = [...ctx.world.links].filter((other) => other !== id && room.state.peers.has(other));
   // Across a lasting cut only a few bolts hear the peer, and two that are drawn would often be none of them.
   const known = peer.relay === null ? -1 : others.indexOf(peer.relay);
+  if (known < 0) peer.relay = null;
   const queried = known < 0 ? [] : others.splice(known, 1);
   while (queried.length < 2 && others.length > 0) {
     queried.push(...others.splice(ctx.random.below(others.length), 1));

@@ -12,6 +12,10 @@ test.each([
   ["another bolt has moved", []],
   ["its own bolt has restarted since", ["{at: 305s, fault: restart, bolt: b1}"]],
   [
+    "its own bolt was restored from a backup with an older list",
+    ["{at: 15s, do: backup, bolt: b1, as: old}", ...often, "{at: 150s, do: restore, bolt: b1, backup: old}"],
+  ],
+  [
     "it holds the list of a former bolt, with a higher rank",
     [
       "{at: 10s, do: enroll, on: b2, hostname: web.b2.example.com}",
