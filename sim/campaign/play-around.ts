@@ -6,6 +6,7 @@ import { Surroundings } from "../fuzz/written/around.ts";
 import { shrinkScenario } from "../fuzz/written/shrinker.ts";
 import { loadScript, type Content, type Script } from "../fuzz/written/trial.ts";
 import { oracleText } from "../invariants/violation.ts";
+import { modeFlags, type RunMode } from "../report/verdict-text.ts";
 import { contentText } from "../scenario/content-text.ts";
 import { findCause, type Cause } from "./causes.ts";
 import { shrinkMs, type SeedHost, type SeedOrder, type SeedResult } from "./play-seed.ts";
@@ -25,6 +26,7 @@ export interface WrittenFile {
 
 export interface AroundOrder extends Omit<SeedOrder, "topic" | "aimBy"> {
   readonly around: WrittenFile;
+  readonly failOnLimitations?: boolean;
 }
 
 /** A thread plays many seeds of a file, and learns only once what the file does without added faults. */
@@ -34,8 +36,7 @@ export function playAround(order: AroundOrder, host: SeedHost): SeedResult {
   const { around, seed } = order;
   const surroundings = surroundingsOf.get(around.file) ?? new Surroundings(scriptOf(around));
   surroundingsOf.set(around.file, surroundings);
-  const mode = { bytes: order.inBytes, realCrypto: order.realCrypto === true, failFast: true };
-  const player = playerOf(mode, () => host.nowMs());
+  const player = playerOf(modeOf(order), () => host.nowMs());
   const played = surroundings.play(seed, player);
   const counts = { scenarios: 1, "added faults": played.addedFaults, "repeated orders": played.repeatedOrders };
   const result = { ...unaimed, counts, reached: played.excused.map(excuseEntry), report: played.result };
@@ -63,6 +64,10 @@ export function lostAround(order: AroundOrder, why: string): SeedResult {
 
 const unaimed = { topic: "around", cells: [], wasAimed: false } as const;
 
+function modeOf({ inBytes, realCrypto = false, failOnLimitations = false }: AroundOrder): RunMode {
+  return { bytes: inBytes, realCrypto, failOnLimitations, failFast: true };
+}
+
 function scriptOf({ file, content }: WrittenFile): Script {
   const script = loadScript(content);
   if (script === null) throw new Error(`A folder that ${file} publishes has changed, and is no longer valid.`);
@@ -73,13 +78,17 @@ function kindsIn({ scenario }: Script): string[] {
   return [...new Set(scenario.steps.map((event) => ("do" in event ? event.do : event.fault)))].sort();
 }
 
-function causeOf({ around, seed }: AroundOrder, failure: Pick<Cause, "key" | "message">, script: Script): Cause {
+function causeOf(order: AroundOrder, failure: Pick<Cause, "key" | "message">, script: Script): Cause {
+  const { around, seed } = order;
   const content = { ...script.content, ...(around.savedStacks !== null && { stacks_in: around.savedStacks }) };
   return {
     ...failure,
     needs: kindsIn(script),
     file: `around-${around.slug}-${seed}.yaml`,
-    scenario: contentText(content, `Made by: vigosim fuzz ${quoted(around.file)} --seed ${seed}`),
+    scenario: contentText(
+      content,
+      `Made by: vigosim fuzz ${quoted(around.file)} --seed ${seed}${modeFlags(modeOf(order))}`,
+    ),
     count: 1,
     seeds: [seed],
     runs: [],

@@ -2,7 +2,7 @@
 import { inspect } from "node:util";
 import type { Ending, Player } from "../fuzz/written/trial.ts";
 import { beginPlay, type Playing } from "../play/play.ts";
-import { reportOf, type RunMode, type RunReport } from "../report/verdict-text.ts";
+import { playOptionsOf, reportOf, type RunMode, type RunReport } from "../report/verdict-text.ts";
 import type { Scenario } from "../scenario/grammar.ts";
 
 /** Each scenario is played with its own seed. */
@@ -19,18 +19,7 @@ export function playerOf(mode: RunMode, nowMs: () => number): Player<RunReport> 
         return null;
       }
     }
-    playing = guarded(() =>
-      beginPlay(scenario, {
-        seed: scenario.seed,
-        inBytes: mode.bytes,
-        realCrypto: mode.realCrypto,
-        isStrict: mode.strict === true,
-        failsOnLimitations: mode.failOnLimitations === true,
-        failsFast: mode.failFast === true,
-        keepRecords: 0,
-        skipsByteCounts: !scenario.expect.some((one) => "figure" in one),
-      }),
-    );
+    playing = guarded(() => beginPlay(scenario, { ...playOptionsOf(mode, scenario.seed), skipsByteCounts: true }));
     return {
       run: () => playing?.run ?? null,
       advance: (untilUs) =>

@@ -8,7 +8,7 @@ import { phases } from "../campaign/phases.ts";
 import type { Summary } from "../campaign/summary.ts";
 import type { Tier } from "../fuzz/tiers.ts";
 import { junitText } from "./junit.ts";
-import { linesOf, spanText, type RunReport } from "../report/verdict-text.ts";
+import { linesOf, modeFlags, spanText, type RunReport } from "../report/verdict-text.ts";
 import { spelled } from "../scenario/spellings.ts";
 import { limitations as limitationTitles } from "../invariants/gen/limitations.ts";
 
@@ -31,6 +31,7 @@ interface Replay {
   readonly out: string;
   readonly bytes: boolean;
   readonly realCrypto?: boolean;
+  readonly failOnLimitations?: boolean;
   readonly launcher?: string;
 }
 
@@ -48,17 +49,13 @@ function againCommand(cause: Cause, replay: Replay): string {
   const { out, launcher = "" } = replay;
   const file = join(out, cause.file);
   if (cause.is_history === true) return `${launcher}vigosim fuzz --history ${quoted(file)}`;
-  return `${launcher}vigosim run ${quoted(file)} --fail-fast${flagsOf(replay)}`;
+  return `${launcher}vigosim run ${quoted(file)} --fail-fast${modeFlags(replay)}`;
 }
 
 function shrinkLines({ is_partly_shrunk, runs: [run] }: Cause, replay: Replay): string[] {
   if (is_partly_shrunk !== true || run === undefined || run.aimed) return [];
-  const command = `${replay.launcher ?? ""}vigosim fuzz --about ${run.topic} --seed ${run.seed}${flagsOf(replay)}`;
+  const command = `${replay.launcher ?? ""}vigosim fuzz --about ${run.topic} --seed ${run.seed}${modeFlags(replay)}`;
   return [`      shrinking was cut short; to finish it: ${command}`];
-}
-
-function flagsOf({ bytes, realCrypto = false }: Replay): string {
-  return `${bytes ? " --bytes" : ""}${realCrypto ? " --real-crypto" : ""}`;
 }
 
 export function causeText(cause: Cause, replay: Replay): string {

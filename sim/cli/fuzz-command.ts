@@ -25,7 +25,7 @@ import { openFiles, writtenFiles } from "./fuzz-files.ts";
 import { playOrder } from "./play-order.ts";
 import { addShrink } from "./shrink-command.ts";
 import { canWrite } from "../host/out-file.ts";
-import { linesOf, type RunReport } from "../report/verdict-text.ts";
+import { linesOf, modeFlags, type RunReport } from "../report/verdict-text.ts";
 import { assertionsText, failureText, figuresText, tierLines } from "./campaign-text.ts";
 import { canPlayTopics } from "./earlier-release.ts";
 import { format, interval, minutes, whole, workers, type Interval } from "./option-values.ts";
@@ -42,6 +42,7 @@ interface FuzzOptions extends OutputOptions {
   readonly out: string;
   readonly jobs?: number;
   readonly assertions: boolean;
+  readonly failOnLimitations: boolean;
 }
 
 interface FuzzSummary extends Figures {
@@ -111,6 +112,7 @@ export function addFuzz(root: Command): void {
     .option("--junit <file>", "write a JUnit report")
     .option("--report <file>", "write an HTML page: verdicts, and the story of each scenario that was shrunk")
     .option("--assertions", "print how often each conditional assertion was judged and skipped", false)
+    .option("--fail-on-limitations", "with files: fail a run that passes only by a known limitation", false)
     .option("--bytes", "encode, verify and decode on every hop", false)
     .option("--real-crypto", "Ed25519 instead of stand-in signatures", false)
     .option("--jobs <n>", "play so many at once (default: 1; with --minutes, all cores)", workers)
@@ -143,6 +145,10 @@ Examples:
         const message = `The option --${misfit} is for random scenarios, and does not go with files.`;
         return refuse({ code: "USAGE_INVALID", message, next: "leave out the option or the files" });
       }
+      if (paths.length === 0 && options.failOnLimitations) {
+        const message = "The option --fail-on-limitations is for files, because random scenarios seek limitations out.";
+        return refuse({ code: "USAGE_INVALID", message, next: "leave out the option, or name a scenario file" });
+      }
       if (options.history !== undefined) return replayHistory(options.history, options);
       const files = paths.length === 0 ? [] : openFiles(paths);
       if (files === null || !canWrite(options) || !canWriteAll([options.report])) return;
@@ -160,7 +166,7 @@ async function fuzz(files: readonly WrittenFile[], options: FuzzOptions): Promis
   function* seeds(): Generator<Seed> {
     for (let seed = from; seed <= to; seed++) {
       if (files.length === 0) yield { topic, seed, aimBy: null };
-      for (const around of files) yield { around, seed };
+      for (const around of files) yield { around, seed, failOnLimitations: options.failOnLimitations };
     }
   }
   const stop = watchSignals();
@@ -194,7 +200,7 @@ async function fuzz(files: readonly WrittenFile[], options: FuzzOptions): Promis
       const timeline = isShown ? timelineOf(run, options) : null;
       const isCutShort = files.length > 0 && first.is_partly_shrunk === true;
       const advice = isCutShort
-        ? `\n      shrinking was cut short; to finish it: vigosim shrink ${quoted(run.file)}`
+        ? `\n      shrinking was cut short; to finish it: vigosim shrink ${quoted(run.file)}${modeFlags(options)}`
         : "";
       output.add(
         { report: run, timeline },
@@ -227,11 +233,14 @@ async function fuzz(files: readonly WrittenFile[], options: FuzzOptions): Promis
 }
 
 /** Plays the saved file of a failure again, for a report. A history of the roster and a run without a verdict have no story. */
-function timelineOf({ file, seed, violations }: RunReport, { bytes, realCrypto }: FuzzOptions): RunTimeline | null {
+function timelineOf({ file, seed, violations }: RunReport, options: FuzzOptions): RunTimeline | null {
+  const { bytes, realCrypto, failOnLimitations } = options;
   if (violations.some(({ oracle }) => oracle === "exception" || oracle === "lost")) return null;
   const { files } = openScenarios([file]);
   const order = { file: 0, seed, traceTo: null, timeline: "always" } as const;
-  return files.length === 0 ? null : playOrder(files, order, { bytes, realCrypto, failFast: true }).timeline;
+  return files.length === 0
+    ? null
+    : playOrder(files, order, { bytes, realCrypto, failOnLimitations, failFast: true }).timeline;
 }
 
 function aroundText({ first_seed: from, seeds, files, added_faults, repeated_orders }: AroundSummary): string {

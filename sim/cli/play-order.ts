@@ -9,7 +9,7 @@ import { replayedTimeline, tracedMax } from "../report/record-history.ts";
 import type { RunTimeline } from "../report/timeline.ts";
 import { play } from "../play/play.ts";
 import type { ScenarioFile } from "../host/files.ts";
-import { reportOf, type RunReport, type RunMode } from "../report/verdict-text.ts";
+import { playOptionsOf, reportOf, type RunReport, type RunMode } from "../report/verdict-text.ts";
 import { writeTrace } from "./trace-text.ts";
 
 /** One run to be played. */
@@ -63,15 +63,7 @@ function played(
   { seed, traceTo, timeline }: PlayOrder,
   mode: RunMode,
 ): PlayResult {
-  const options = {
-    seed,
-    inBytes: mode.bytes,
-    realCrypto: mode.realCrypto,
-    isStrict: mode.strict === true,
-    failsOnLimitations: mode.failOnLimitations === true,
-    failsFast: mode.failFast === true,
-    keepRecords: 0,
-  };
+  const options = playOptionsOf(mode, seed);
   const keepRecords = traceTo === null ? 0 : tracedMax;
   const startedMs = performance.now();
   const verdict = play(scenario, { ...options, keepRecords });

@@ -12,7 +12,9 @@ import { unwrittenText, writePieces } from "../host/out-file.ts";
 import { supervised, type Limits } from "./supervised-threads.ts";
 
 /** A random scenario of a topic, or random faults around a written one. */
-export type Seed = Pick<SeedOrder, "topic" | "seed" | "aimBy"> | Pick<AroundOrder, "around" | "seed">;
+export type Seed =
+  | Pick<SeedOrder, "topic" | "seed" | "aimBy">
+  | Pick<AroundOrder, "around" | "seed" | "failOnLimitations">;
 
 /** Once the time is over, shrinking ends with what it has. */
 export interface Search extends Limits {

@@ -1,6 +1,6 @@
 /** `vigosim shrink`: makes a failing scenario as small as its failure allows, and writes it to a new file. */
 import { existsSync, statSync, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
+import { basename, dirname } from "node:path";
 import type { Command } from "commander";
 import { countText } from "../../src/adapters/wording/amount-text.ts";
 import { required } from "../../src/core/kernel/assert.ts";
@@ -12,7 +12,7 @@ import { loadScript, withoutPurpose, type Script } from "../fuzz/written/trial.t
 import { refuse } from "../host/failures.ts";
 import { contentOfFile } from "../host/file-content.ts";
 import { notWrittenText, whyNoFolder } from "../host/out-file.ts";
-import { linesOf, repeatCommand, type RunMode, type RunReport } from "../report/verdict-text.ts";
+import { linesOf, modeFlags, repeatCommand, type RunMode, type RunReport } from "../report/verdict-text.ts";
 import { contentText } from "../scenario/content-text.ts";
 import { boltNames } from "../scenario/load.ts";
 import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
@@ -78,7 +78,9 @@ function shrinkFile(path: string, options: ShrinkOptions): void {
   }
   const [opened] = openFiles([path]) ?? [];
   if (opened === undefined) return;
-  const { out = `${opened.file.replace(/\.ya?ml$/u, "")}.shrunk.yaml`, seed = opened.scenario.seed } = options;
+  // A file that ships with the package gets its shrunk form in the working folder.
+  const stem = (opened.file === path ? path : basename(opened.file)).replace(/\.ya?ml$/u, "");
+  const { out = `${stem}.shrunk.yaml`, seed = opened.scenario.seed } = options;
   if (!options.force && existsSync(out)) return refuseFile(out, Object.assign(new Error(), { code: "EEXIST" }));
   const script = required(loadScript({ ...withoutPurpose(contentOfFile(opened)), seed }), "a valid file is invalid");
   const player = playerOf({ ...options, failFast: true }, () => performance.now());
@@ -102,7 +104,7 @@ function shrinkFile(path: string, options: ShrinkOptions): void {
   const stacks = stacksSeenFrom(dirname(out), small.script.content);
   const content = { ...small.script.content, ...(stacks !== null && { stacks_in: stacks }) };
   try {
-    const comment = `Made by: vigosim shrink ${sanitizeForTerminal(quoted(opened.file))} --seed ${seed}`;
+    const comment = `Made by: vigosim shrink ${sanitizeForTerminal(quoted(opened.file))} --seed ${seed}${modeFlags(options)}`;
     writeFileSync(out, contentText(content, comment), { flag: options.force ? "w" : "wx" });
   } catch (error) {
     return refuseFile(out, error);

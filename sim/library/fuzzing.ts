@@ -3,6 +3,7 @@
  * shrinks the first failure.
  */
 import { z } from "zod";
+import { countText } from "../../src/adapters/wording/amount-text.ts";
 import { contentText } from "../scenario/content-text.ts";
 import { fileContent, generateScenario, type GeneratedScenario } from "../fuzz/generated-scenario.ts";
 import { allTopics } from "../fuzz/topics.ts";
@@ -29,6 +30,9 @@ const fuzzSchema = optionsSchema.omit({ seed: true, strict: true }).extend({
     .default([1, 20]),
 });
 
+/** Notes what a seed has let pass. Its result stands for no failure. */
+type OnPass = (result: Result) => null;
+
 export function fuzzSeeds(given: FuzzOptions = {}): FuzzResult {
   const { about, seeds } = argument("options", fuzzSchema, given);
   const { about: _, seeds: __, around, ...options } = given;
@@ -37,18 +41,28 @@ export function fuzzSeeds(given: FuzzOptions = {}): FuzzResult {
   const surroundings = around === undefined ? null : new Surroundings(writtenScript(around));
   const subject = around === undefined ? `of the topic ${about}` : "around the scenario";
   const [first, last] = seeds;
+  const met = new Map<string, { id: string; headline: string; seeds: number[] }>();
   for (let seed = first; seed <= last; seed++) {
+    const onPass: OnPass = ({ limitations }) => {
+      for (const { id, headline } of limitations)
+        met.set(id, { id, headline, seeds: [...(met.get(id)?.seeds ?? []), seed] });
+      return null;
+    };
     const failure = namingSeed(`In seed ${seed} ${subject}.`, () =>
       surroundings === null
-        ? failureOf(generateScenario(about, seed), options)
-        : failureAround(surroundings, seed, options),
+        ? failureOf(generateScenario(about, seed), options, onPass)
+        : failureAround(surroundings, seed, options, onPass),
     );
     if (failure === null) continue;
     const summary = `${failure.result.summary}\nThe scenario, shrunk:\n${contentText(failure.result.scenario)}`;
-    return { ok: false, played: seed - first + 1, summary, failure };
+    return { ok: false, played: seed - first + 1, summary, failure, limitations: [...met.values()] };
   }
-  const summary = `pass  seeds ${first} to ${last} ${subject}`;
-  return { ok: true, played: last - first + 1, summary, failure: null };
+  const limitations = [...met.values()];
+  const notes = limitations.map(
+    (one) => `      ${countText(one.seeds.length, "seed")} relied on the known limitation ${one.id}: ${one.headline}`,
+  );
+  const summary = [`pass  seeds ${first} to ${last} ${subject}`, ...notes].join("\n");
+  return { ok: true, played: last - first + 1, summary, failure: null, limitations };
 }
 
 /** A generated scenario as users write one. */
@@ -57,11 +71,11 @@ export function contentOf(generated: GeneratedScenario): Scenario {
   return fileContent(generated) as Scenario;
 }
 
-function failureOf(generated: GeneratedScenario, options: Options): FuzzResult["failure"] {
+function failureOf(generated: GeneratedScenario, options: Options, onPass: OnPass): FuzzResult["failure"] {
   const scenario = contentOf(generated);
   const result = startSimulation(scenario, options).finish();
   const [violation] = ownFirst(result.violations);
-  if (violation === undefined) return null;
+  if (violation === undefined) return onPass(result);
   let small = scenario;
   const attempts = shrinking(generated);
   for (let attempt = attempts.next(); attempt.done !== true;) {
@@ -81,10 +95,15 @@ function failureOf(generated: GeneratedScenario, options: Options): FuzzResult["
   return { seed: generated.seed, scenario: scenarioOf(bare), result: bare.result };
 }
 
-function failureAround(surroundings: Surroundings, seed: number, options: Options): FuzzResult["failure"] {
+function failureAround(
+  surroundings: Surroundings,
+  seed: number,
+  options: Options,
+  onPass: OnPass,
+): FuzzResult["failure"] {
   const how = shrinkingWith(options);
   const played = surroundings.play(seed, how.player);
-  if (played.result.ok) return null;
+  if (played.result.ok) return onPass(played.result);
   const small = shrinkScenario(played, how);
   return { seed, scenario: scenarioOf(small), result: small.result };
 }

@@ -213,6 +213,12 @@ export interface FuzzResult {
   readonly summary: string;
   /** `scenario` is the shrunk one, and `result` what `play` makes of it with the same options. */
   readonly failure: { readonly seed: number; readonly scenario: Scenario; readonly result: Result } | null;
+  /** The known limitations on which the seeds that passed have relied. */
+  readonly limitations: readonly {
+    readonly id: string;
+    readonly headline: string;
+    readonly seeds: readonly number[];
+  }[];
 }
 
 export interface ShrinkResult {

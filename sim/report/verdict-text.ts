@@ -1,7 +1,7 @@
 /** Formats the result of a run as text and as JSON. */
 import { sanitizeForTerminal, quoted } from "../../src/core/kernel/text.ts";
 import type { LoadFigures } from "../scenario/load-watch.ts";
-import type { Verdict } from "../play/play.ts";
+import type { PlayOptions, Verdict } from "../play/play.ts";
 import { expectedBy, oracleNames, violationText } from "../invariants/violation.ts";
 import type { Convergence } from "../play/convergence.ts";
 import type { Figures } from "../figures/figures.ts";
@@ -25,6 +25,27 @@ export interface RunMode {
   readonly failFast?: boolean;
   /** The overrides of `--set`, each as NAME=VALUE. */
   readonly set?: readonly string[];
+}
+
+/** The options with which a run of this mode is played. */
+export function playOptionsOf(mode: RunMode, seed: number): PlayOptions {
+  return {
+    seed,
+    inBytes: mode.bytes,
+    realCrypto: mode.realCrypto,
+    isStrict: mode.strict === true,
+    failsOnLimitations: mode.failOnLimitations === true,
+    failsFast: mode.failFast === true,
+    keepRecords: 0,
+  };
+}
+
+/** The options of a command that decide a verdict, each with a space before it. */
+export function modeFlags({ bytes, realCrypto, strict, failOnLimitations }: Partial<RunMode>): string {
+  const flags = { bytes, "real-crypto": realCrypto, strict, "fail-on-limitations": failOnLimitations };
+  return Object.entries(flags)
+    .map(([name, isGiven]) => (isGiven === true ? ` --${name}` : ""))
+    .join("");
 }
 
 export const realNetworks = ["loopback", "netns"] as const;
@@ -118,13 +139,10 @@ export function reportOf(
 }
 
 /** The command that repeats the run, quoted for a shell. */
-export function repeatCommand(
-  { file, seed, on }: Pick<RunReport, "file" | "seed" | "on">,
-  { bytes, realCrypto, strict, failOnLimitations, failFast, set = [] }: RunMode,
-): string {
-  const overrides = set.map((one) => ` --set ${quoted(one)}`).join("");
-  const flags = `${bytes ? " --bytes" : ""}${realCrypto ? " --real-crypto" : ""}${strict === true ? " --strict" : ""}`;
-  return `vigosim ${on === undefined ? "run" : `real --on ${on}`} ${quoted(file)}${overrides} --seed ${seed}${flags}${failOnLimitations === true ? " --fail-on-limitations" : ""}${failFast === true ? " --fail-fast" : ""}`;
+export function repeatCommand({ file, seed, on }: Pick<RunReport, "file" | "seed" | "on">, mode: RunMode): string {
+  const overrides = (mode.set ?? []).map((one) => ` --set ${quoted(one)}`).join("");
+  const flags = `${modeFlags(mode)}${mode.failFast === true ? " --fail-fast" : ""}`;
+  return `vigosim ${on === undefined ? "run" : `real --on ${on}`} ${quoted(file)}${overrides} --seed ${seed}${flags}`;
 }
 
 /**

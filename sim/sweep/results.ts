@@ -35,6 +35,8 @@ export interface Point {
   readonly unconverged: SomeSeeds | null;
   /** Seeds whose end no oracle has judged. */
   readonly unjudged: SomeSeeds | null;
+  /** Seeds that ended with machines that wait for their bolt. */
+  readonly waiting: SomeSeeds | null;
   readonly limitations: readonly (SomeSeeds & { readonly id: string; readonly headline: string })[];
   readonly figures: Readonly<Partial<Record<FigureName, Statistic>>>;
 }
@@ -140,6 +142,7 @@ function pointOf(plan: SweepPlan, shards: readonly SweepShard[], point: number, 
     failed: failed && { ...failed, violation: firstText("violations", point) ?? "" },
     unconverged: some((run) => isUnconverged(run, plan)),
     unjudged: some((run) => run.unjudged === true),
+    waiting: some((run) => run.waiting === true),
     limitations: [...new Set(runs.flatMap((run) => run.limitations ?? []))].flatMap((id) => {
       const relying = some((run) => run.limitations?.includes(id) === true);
       return relying === null ? [] : { id, headline: firstText("headlines", id) ?? id, ...relying };

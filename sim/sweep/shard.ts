@@ -6,7 +6,7 @@ import { z } from "zod";
 import { quoted } from "../../src/core/kernel/text.ts";
 import { partOf, shardFields, shardsMax } from "../campaign/shard.ts";
 import { figureNames, figureTable, type FigureKind } from "../figures/table.ts";
-import type { RunReport } from "../report/verdict-text.ts";
+import { modeFlags, type RunReport } from "../report/verdict-text.ts";
 import { axisSchema, pointCount, pointsMax, runsMax } from "./grid.ts";
 
 const count = z.int().min(0);
@@ -32,6 +32,7 @@ const runSchema = z.object({
   figures: z.array(z.union([z.number(), z.literal("never"), z.null()])),
   failed: z.literal(true).optional(),
   unjudged: z.literal(true).optional(),
+  waiting: z.literal(true).optional(),
   limitations: z.array(z.string()).optional(),
 });
 export type SweptRun = z.infer<typeof runSchema>;
@@ -96,7 +97,7 @@ export function caveatKey(point: number, figure: string): string {
   return `${point} ${figure}`;
 }
 
-export function measured({ ok, violations, figures, unjudged, limitations = [] }: RunReport): Measured {
+export function measured({ ok, violations, figures, unjudged, waiting, limitations = [] }: RunReport): Measured {
   const kinds = figureNames.map((name): readonly [string, FigureKind] => [name, figureTable[name]]);
   const [first] = violations;
   return {
@@ -104,6 +105,7 @@ export function measured({ ok, violations, figures, unjudged, limitations = [] }
       figures: figures === undefined ? [] : kinds.map(([, { read }]) => read(figures)),
       ...(!ok && { failed: true }),
       ...(unjudged !== undefined && { unjudged: true }),
+      ...(waiting !== undefined && { waiting: true }),
       ...(limitations.length > 0 && { limitations: limitations.map(({ id }) => id) }),
     },
     violation: first === undefined ? null : `${first.oracle_name ?? first.oracle}: ${first.text}`,
@@ -132,13 +134,12 @@ export function addRun(shard: SweepShard, { run, violation, caveats, headlines }
 /** The command that plays this shard, without `--out`. */
 export function sweepCommandOf({ plan, shard }: Pick<SweepShard, "plan" | "shard">): string {
   const { file, axes, seeds, shards, mode } = plan;
-  return [
-    `vigosim sweep ${quoted(file)}`,
-    ...axes.map(({ name, values }) => `--set ${quoted(`${name}=${values.join(",")}`)}`),
-    `--seeds ${seeds.join("..")}`,
-    ...(shards > 1 ? [`--shard ${shard}/${shards}`] : []),
-    ...(mode.bytes ? ["--bytes"] : []),
-    ...(mode.strict ? ["--strict"] : []),
-    ...(mode.failOnLimitations ? ["--fail-on-limitations"] : []),
-  ].join(" ");
+  return (
+    [
+      `vigosim sweep ${quoted(file)}`,
+      ...axes.map(({ name, values }) => `--set ${quoted(`${name}=${values.join(",")}`)}`),
+      `--seeds ${seeds.join("..")}`,
+      ...(shards > 1 ? [`--shard ${shard}/${shards}`] : []),
+    ].join(" ") + modeFlags(mode)
+  );
 }

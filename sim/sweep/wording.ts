@@ -88,7 +88,7 @@ export function troubleNotes({ points }: SweepResults): Note[] {
   ];
 }
 
-/** A note for each known limitation that runs relied on, for ends that were not judged, and for each caveat. */
+/** A note for each known limitation that runs relied on, for unjudged ends, waiting machines and each caveat. */
 export function generalNotes({ points }: SweepResults, shown: readonly FigureName[]): Note[] {
   const noteOf = (all: readonly SomeSeeds[], text: (runs: string) => string): Note[] => {
     const runs = all.reduce((sum, { seeds }) => sum + seeds, 0);
@@ -109,6 +109,10 @@ export function generalNotes({ points }: SweepResults, shown: readonly FigureNam
     ...noteOf(
       points.flatMap(({ unjudged }) => unjudged ?? []),
       (runs) => `No oracle judged the end of ${runs}.`,
+    ),
+    ...noteOf(
+      points.flatMap(({ waiting }) => waiting ?? []),
+      (runs) => `${runs} ended with machines that wait for their bolt.`,
     ),
     ...[...caveats].map((caveat) => ({ text: `* ${caveat}` })),
   ];

@@ -62,6 +62,15 @@ test("shrink writes a new file beside the scenario, and replaces none unless tol
   expect(readFileSync(small, "utf8")).toContain("fault: isolate");
 });
 
+test("with --fail-on-limitations, the commands that fuzz and shrink print fail in the same way", async () => {
+  const folder = tempFolder();
+  const file = scenarioIn(folder, "{at: 60s, fault: move, bolts: [b1, b2]}");
+  const fuzzed = await vigosim(["fuzz", file, "--seed", "1", "--out", folder, "--fail-on-limitations"]);
+  expect([fuzzed.code, fuzzed.stdout]).toEqual([1, expect.stringMatching(/again: .* --fail-on-limitations$/mu)]);
+  expect((await vigosim(["shrink", file, "--fail-on-limitations"])).code).toBe(0);
+  expect(readFileSync(file.replace(".yaml", ".shrunk.yaml"), "utf8")).toMatch(/Made by: .* --fail-on-limitations\n/u);
+});
+
 test("shrink says that a scenario passes, and writes nothing", async () => {
   const file = scenarioIn(tempFolder());
   const { code, stdout } = await vigosim(["shrink", file]);
@@ -72,6 +81,7 @@ test("shrink says that a scenario passes, and writes nothing", async () => {
 test.each([
   [["fuzz", "missing.yaml"], "SCENARIO_MISSING"],
   [["fuzz", "scenarios/gallery", "--about", "fleet"], "USAGE_INVALID"],
+  [["fuzz", "--fail-on-limitations"], "USAGE_INVALID"],
   [["shrink", "missing.yaml"], "SCENARIO_MISSING"],
   [["shrink", "scenarios/gallery"], "USAGE_INVALID"],
 ])("%j is refused with %s", async (args, code) => {

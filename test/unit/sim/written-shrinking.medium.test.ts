@@ -94,6 +94,22 @@ test("a scenario that passes keeps its steps", () => {
   expect([result.ok, kindsIn(scenario).join(" ")]).toEqual([true, "found admit enroll restart restart pin pin pin"]);
 });
 
+test("fuzzing names the limitations that seeds have relied on", () => {
+  const around = {
+    name: "all move",
+    bolts: { count: 2, checkin: "30s" },
+    steps: [
+      { at: "0s", do: "found", on: "b1" },
+      { at: "1s", do: "admit", bolts: "b2", by: "b1" },
+      { at: "30s", do: "enroll", on: "b1", hostname: "web.b1.example.com" },
+      { at: "5m", fault: "move", bolts: ["b1", "b2"] },
+    ],
+  };
+  const { ok, summary, limitations } = fuzz({ around, seeds: [1, 2] } as never);
+  expect([ok, limitations]).toEqual([true, expect.arrayContaining([expect.objectContaining({ seeds: [1, 2] })])]);
+  expect(summary).toContain("2 seeds relied on the known limitation all-addresses-changed");
+});
+
 test("fuzzing around a scenario finds the fault that breaks a marked expectation, and keeps only that", () => {
   const around = scenarioWith([], { expect: [{ never: { bolt: "b1", up: false }, from: "1s", despite_faults: true }] });
   const { ok, failure } = fuzz({ around, seeds: [1, 40] });
