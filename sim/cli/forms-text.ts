@@ -66,7 +66,10 @@ export function formsOverview(): string {
   const { steps, faults } = formTexts();
   const names = (forms: readonly FormText[]): string =>
     bySubject(forms)
-      .map(([subject, some]) => `  ${subject}\n${wrappedList(some.map(({ kind }) => kind)).replaceAll(/^/gmu, "  ")}`)
+      .map(([subject, some]) => {
+        const list = wrappedList(some.map(({ kind }, at) => (at === 0 ? `${subject.toUpperCase()}: ${kind}` : kind)));
+        return list.replaceAll("\n", "\n  ");
+      })
       .join("\n");
   return `${stepsHeading}
 ${names(steps)}

@@ -17,6 +17,7 @@ import { historyReport } from "../campaign/play-seed.ts";
 import { limitationsIn } from "../campaign/reach.ts";
 import { historyFileSchema, judgeHistory } from "../fuzz/convergence/histories.ts";
 import { allTopics, type Topic } from "../fuzz/topics.ts";
+import { keptExpectations } from "../fuzz/written/around.ts";
 import type { WrittenFile } from "../campaign/play-around.ts";
 import { refuse } from "../host/failures.ts";
 import { openScenarios } from "../host/files.ts";
@@ -56,6 +57,8 @@ interface AroundSummary extends Pick<FuzzSummary, "first_seed" | "seeds" | "limi
   readonly runs: number;
   readonly added_faults: number;
   readonly repeated_orders: number;
+  /** Those of the files that do not say `despite_faults`. */
+  readonly ignored_expectations: number;
 }
 
 const topicTexts: Readonly<Record<Topic, string>> = {
@@ -189,11 +192,10 @@ async function fuzz(files: readonly WrittenFile[], options: FuzzOptions): Promis
       result.reached.map((thing) => [thing, 1]),
     );
     if (first === null) {
-      // Random operators are refused all the time, so only a failed run shows its refusals.
-      output.add(
-        { report, timeline: null },
-        isTimed ? "" : linesOf({ ...report, refusals: [], refusals_total: 0 }, ""),
-      );
+      // Orders are refused all the time, so only a failed run, or the only run of a file, shows its refusals and faults.
+      const isAlone = files.length === 1 && from === to;
+      const shown = isAlone ? report : { ...report, refusals: [], refusals_total: 0 };
+      output.add({ report, timeline: null }, isTimed ? "" : linesOf(shown, "", isAlone));
     } else {
       const run = { ...(first === failure ? (shrunk ?? report) : report), file: join(out, first.file) };
       const isShown = first === failure && options.report !== undefined && output.hasRoomForTimeline();
@@ -219,6 +221,10 @@ async function fuzz(files: readonly WrittenFile[], options: FuzzOptions): Promis
           runs: played,
           added_faults: counts["added faults"] ?? 0,
           repeated_orders: counts["repeated orders"] ?? 0,
+          ignored_expectations: files.reduce(
+            (sum, { content }) => sum + (content.expect?.length ?? 0) - keptExpectations(content).length,
+            0,
+          ),
           limitations,
         };
   if (played === 0) {
@@ -243,9 +249,11 @@ function timelineOf({ file, seed, violations }: RunReport, options: FuzzOptions)
     : playOrder(files, order, { bytes, realCrypto, failOnLimitations, failFast: true }).timeline;
 }
 
-function aroundText({ first_seed: from, seeds, files, added_faults, repeated_orders }: AroundSummary): string {
+function aroundText(summary: AroundSummary): string {
+  const { first_seed: from, seeds, files, added_faults, repeated_orders, ignored_expectations: ignored } = summary;
   const added = `${countText(added_faults, "fault")} added, ${countText(repeated_orders, "order")} given again`;
-  return `played: --seeds ${from}..${from + seeds - 1} around ${countText(files, "file")}; ${added}\n`;
+  const note = `left out: ${countText(ignored, "expectation")} without despite_faults: true\n`;
+  return `played: --seeds ${from}..${from + seeds - 1} around ${countText(files, "file")}; ${added}\n${ignored === 0 ? "" : note}`;
 }
 
 function printSummary(summary: FuzzSummary, { about, assertions, minutes: budget }: FuzzOptions): void {

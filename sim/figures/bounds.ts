@@ -56,7 +56,8 @@ export function breachOf({ figure, at_most: limit }: Bound, figures: Figures): s
   const value = read(figures);
   if (typeof value === "number" && value <= limit) return null;
   const expected = `expected ${figure} to be at most ${unit === "ms" ? durationText(ofMs(limit)) : limit + (unit === "B/s" ? " B/s" : "")}`;
-  if (value === null) return `${expected}, but the run gave nothing to measure, so the bound proves nothing`;
+  const hint = of === "write_spread" ? "; a write counts only if its bolt can reach another" : "";
+  if (value === null) return `${expected}, but the run gave nothing to measure, so the bound proves nothing${hint}`;
   const worst = of === undefined ? undefined : figures[of]?.slowest[0];
   const example = worst === undefined ? "" : `; the slowest: ${delayText(worst)}`;
   if (value === "never") return `${expected}, but the run ended first${example}`;

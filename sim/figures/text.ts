@@ -13,10 +13,10 @@ interface DelayWords {
 
 export const delayWords: Record<DelayName, DelayWords> = {
   write_spread: { title: "spread of writes", one: "write", open: "not everywhere" },
-  heal: { title: "equal rosters after a heal", one: "heal", open: "not converged" },
+  heal: { title: "convergence after a heal", one: "heal", open: "not converged" },
   link_down: { title: "marked as link down", one: "pair", open: "not marked" },
   stale: { title: "marked as stale", one: "pair", open: "not marked" },
-  unserved: { title: "machines unserved", one: "outage", open: "not over" },
+  unserved: { title: "outages of machines", one: "outage", open: "not over" },
 };
 
 /** The kinds of delay of which the run has measured some. */
@@ -31,8 +31,9 @@ export function measuredDelays(figures: Figures): (readonly [DelayName, Delays])
 export function figureLines(figures: Figures, without: readonly DelayName[] = []): string[] {
   const lines = measuredDelays(figures).flatMap(([name, delays]) => {
     const { title } = delayWords[name];
-    const machines = name === "unserved" ? `${figures.unserved?.machines}; ` : "";
-    const line = without.includes(name) ? [] : [`${title}: ${machines}${delaysText(delays, delayWords[name])}`];
+    const machines = name === "unserved" ? `${countText(figures.unserved?.machines ?? 0, "machine")}, for ` : "";
+    const lead = delays.never === delays.count ? machines.replace(" for", "") : machines;
+    const line = without.includes(name) ? [] : [`${title}: ${lead}${delaysText(delays, delayWords[name])}`];
     return delays.caveat === undefined ? line : [...line, `caveat on ${title}: ${delays.caveat}`];
   });
   if (figures.traffic === undefined || figures.traffic.bolts.every(({ messages_sent }) => messages_sent === 0))

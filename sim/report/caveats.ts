@@ -32,17 +32,21 @@ function waitingText(waiting: Waiting): string {
 }
 
 function sidesText(sides: readonly (readonly string[])[]): string {
-  const among = sides.map((side) => fewOf(side)).join(" | ");
-  const where = sides.length === 1 ? `among ${among}, which still reach each other` : `on each side: ${among}`;
-  return `a fault never ends, so the end was judged ${where}; the final audit of operators' commands was left out`;
+  const [only] = sides;
+  const where =
+    sides.length === 1 && only !== undefined
+      ? `among the ${countText(only.length, "server")} that still reach each other`
+      : `on each side: ${sides.map((side) => fewOf(side)).join(" | ")}`;
+  return `a fault never ends, so the end was judged ${where}; what vigocli would list there was not checked`;
 }
 
 /** What the line of the verdict adds to `pass`; null if the run has let nothing pass. */
-export function caveatGist({ limitations = [], waiting = [] }: Caveats): string | null {
+export function caveatGist({ limitations = [], waiting = [], unjudged }: Caveats): string | null {
   const machines = waiting.reduce((sum, one) => sum + one.machines.length, 0);
   const parts = [
     ...(limitations.length === 0 ? [] : [countText(limitations.length, "known limitation")]),
     ...(machines === 0 ? [] : [`${countText(machines, "machine")} waiting`]),
+    ...(unjudged === undefined ? [] : ["an unjudged end"]),
   ];
   return parts.length === 0 ? null : `with ${parts.join(" and ")}`;
 }

@@ -52,9 +52,11 @@ export function bodyText(body: Body, nameOf: (bolt: BoltId) => string = String):
   return body.kind === "pin" ? `pin of ${body.hostname}` : noun;
 }
 
-/** The first three, and the number of the others. */
+/** Up to four, or else the first three and the number of the others. */
 export function fewOf(items: readonly string[], separator = ", "): string {
-  return `${items.slice(0, 3).join(separator)}${items.length > 3 ? ` and ${items.length - 3} more` : ""}`;
+  return items.length <= 4
+    ? items.join(separator)
+    : `${items.slice(0, 3).join(separator)} and ${items.length - 3} more`;
 }
 
 /** What each of these servers lacks that another has in its roster, by keys: `b2, b3 lack ...`. */

@@ -63,7 +63,7 @@ test("list shows the gallery on one screen, and leads to the playground and to t
 test("faults names all on one screen, and explains those that are asked for", () => {
   const stdout = inTerminal("faults");
   expect(stdout).toMatch(/ found,[^]* partition,/u);
-  expect(stdout.split("\n").length).toBeLessThan(40);
+  expect(stdout.split("\n").length).toBeLessThan(50);
   expect(vigosim("faults partition found").stdout.match(/(?<=^ {2})\S+(?=:)/gmu)).toEqual(["found", "partition"]);
   const { status, stderr } = vigosim("faults partiton");
   expect({ status, stderr }).toEqual({

@@ -93,7 +93,7 @@ export class Surroundings {
     const { content, scenario } = this.#written;
     const own = content.steps.map((step, origin): Entry => ({ step, origin, failures: [] }));
     const added = this.#draw(scenario, seed).map((step): Entry => ({ step, origin: null, failures: [] }));
-    const expect = (content.expect ?? []).filter((one) => "despite_faults" in one && one.despite_faults === true);
+    const expect = keptExpectations(content);
     // A scenario that is at a limit of its size has no room for more.
     for (const entries of [[...own, ...added], own]) {
       const draft = { entries: inOrder(entries), expect };
@@ -143,13 +143,19 @@ export class Surroundings {
     if (origin === null || isRepeated === true || failures.length === pausesUs.length) return false;
     // An order whose fate was unknown, and whose repetition is refused for good, has been carried out.
     const before = failures.at(-1);
-    if ((before === "unanswered" || retryOf(before) === "check first") && retryOf(why) === "no") return false;
+    const isForGood = retryOf(why) === "no" && why !== "STORAGE_READONLY";
+    if ((before === "unanswered" || retryOf(before) === "check first") && isForGood) return false;
     const { scenario } = this.#written;
     const step = required(scenario.steps[origin], "an entry has no step");
     if (disastersAmong([step]) > 0 || isRefusalExpected(step, why, scenario)) return false;
     this.#leftAlone ??= stepsLeftAlone(this.#written, player);
     return !this.#leftAlone.has(origin);
   }
+}
+
+/** The expectations that judge a run with added faults. */
+export function keptExpectations({ expect = [] }: Content): Draft["expect"] {
+  return expect.filter((one) => "despite_faults" in one && one.despite_faults === true);
 }
 
 function retryOf(why = ""): Retry | null {

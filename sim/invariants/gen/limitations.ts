@@ -14,7 +14,7 @@ export const limitations = {
   "remover-unknown": "a removed bolt runs on, and does not believe its remover",
   "cut-unknown": "a bolt does not notice that a cut has undone its admission",
   "undone-order-not-listed": "an order that a cut has undone is not passed on",
-  "heartbeat-delayed": "a heartbeat was long under way",
+  "heartbeat-delayed": "a delayed heartbeat looks newer than it is",
   "slow-clock": "a server's clock runs slow",
   "own-heartbeats-mistaken": "a bolt with a wrong clock takes its earlier heartbeats for a clone's",
   "listed-twice": "a bolt that has not heard of a move still lists the machine",

@@ -268,7 +268,7 @@ test("SM-9 I24 work that nothing will end is reported, and so is what a bolt rem
   const image = bolt.image();
   expect(strandedFindings(bolt, image)).toEqual([]);
   image.rooms.rollouts.isSaving = true;
-  expect(strandedFindings(bolt, image)).toEqual([["I24", expect.stringContaining("work on rollouts")]]);
+  expect(strandedFindings(bolt, image)).toEqual([["I24", expect.stringContaining("a step of a rollout")]]);
   expect(memoryOf(process, [{ id: "a stranger" } as SimEnvoy])).toBeNull();
   expect(memoryOf(process, [envoy])).toMatch(/^rooms\.envoys\./u);
 });

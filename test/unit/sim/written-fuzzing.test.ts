@@ -122,6 +122,12 @@ test("a server that could not store its admission joins again with the same invi
   expect([violations, repeatedOrders]).toEqual([[], 1]);
 });
 
+test("a join whose write was uncertain is tried until the server writes again", () => {
+  const script = scriptOf([], { expect: [{ finally: { bolt: "b2", is: "member" }, despite_faults: true }] });
+  for (const until of ["9s", "13s", "17s", "21s"])
+    expect(around(script, { at: "500ms", fault: "disk-fsync", bolt: "b2", until }).violations).toEqual([]);
+});
+
 test("an order that is lost with its bolt is given again at another", () => {
   const script = scriptOf([
     { at: "20s", do: "pin", on: "b2", hostname: "a.example.org", to: "b1" },

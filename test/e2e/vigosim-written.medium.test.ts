@@ -2,8 +2,8 @@
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { root, runsOf, vigosim } from "../../support/run-vigosim.ts";
-import { tempFolder } from "../../support/temp-folder.ts";
+import { root, runsOf, vigosim } from "../support/run-vigosim.ts";
+import { tempFolder } from "../support/temp-folder.ts";
 
 /** Writes a scenario that publishes a folder beside it. Its expectation says that it holds despite faults, and does not. */
 function scenarioIn(folder: string, ...more: string[]): string {
@@ -69,6 +69,13 @@ test("with --fail-on-limitations, the commands that fuzz and shrink print fail i
   expect([fuzzed.code, fuzzed.stdout]).toEqual([1, expect.stringMatching(/again: .* --fail-on-limitations$/mu)]);
   expect((await vigosim(["shrink", file, "--fail-on-limitations"])).code).toBe(0);
   expect(readFileSync(file.replace(".yaml", ".shrunk.yaml"), "utf8")).toMatch(/Made by: .* --fail-on-limitations\n/u);
+});
+
+test("fuzz says how many expectations it has left out", async () => {
+  const file = scenarioIn(tempFolder());
+  writeFileSync(file, readFileSync(file, "utf8").replace(", despite_faults: true", ""));
+  const { code, stdout } = await vigosim(["fuzz", file, "--seed", "1"]);
+  expect([code, stdout]).toEqual([0, expect.stringContaining("left out: 1 expectation without despite_faults")]);
 });
 
 test("shrink says that a scenario passes, and writes nothing", async () => {
