@@ -18,14 +18,14 @@ export function shardPath(folder: string, { plan, shard }: AnyShard): string {
 }
 
 /** The path itself if it is a file, or else all shard files below it. */
-export function shardPaths(path: string): string[] {
+export function shardPaths(path: string, isDeep = true): string[] {
   if (!statSync(path).isDirectory()) return [path];
   return readdirSync(path)
     .flatMap((name) => {
       const below = join(path, name);
       // This folder lies at the top of a mounted volume, and only root may read it.
       if (name === "lost+found") return [];
-      if (existsSync(below) && statSync(below).isDirectory()) return shardPaths(below);
+      if (existsSync(below) && statSync(below).isDirectory()) return isDeep ? shardPaths(below) : [];
       return /^shard-\d+-of-\d+\.json$/u.test(name) ? below : [];
     })
     .sort();

@@ -13,7 +13,7 @@ import { refuse } from "../host/failures.ts";
 import { unwrittenText } from "../host/out-file.ts";
 import { sweepCommandOf } from "../sweep/shard.ts";
 import { minutes, workers } from "./option-values.ts";
-import { readShard, shardPath, writeShard, type AnyShard } from "./shard-files.ts";
+import { readShard, shardPath, shardPaths, writeShard, type AnyShard } from "./shard-files.ts";
 import { dieOfSignal, watchSignals } from "./signals.ts";
 
 export interface ShardOptions {
@@ -48,7 +48,7 @@ export async function runShard<Shard extends AnyShard, Result>(
   out: string,
   work: ShardWork<Shard, Result>,
 ): Promise<void> {
-  const shard = savedShard(asked, out);
+  const shard = otherSweep(asked, out) ?? savedShard(asked, out);
   if ("code" in shard) return refuse(shard);
   const stop = watchSignals();
   // The shard is saved at once, so that another command that starts in this folder is refused.
@@ -86,7 +86,21 @@ async function playShard<Shard extends AnyShard, Result>(
 function savedShard<Shard extends AnyShard>(asked: Shard, out: string): Shard | Refusal {
   const path = shardPath(out, asked);
   const saved = existsSync(path) ? readShard(path) : asked;
-  if ("code" in saved) return saved;
+  return "code" in saved ? saved : (mismatch(saved, asked, path, out) ?? (saved as Shard));
+}
+
+/** Unlike those of campaigns, the shards of a sweep can be merged only with their own kind. */
+function otherSweep(asked: AnyShard, out: string): Refusal | null {
+  if (asked.format === 1) return null;
+  for (const path of shardPaths(out, false)) {
+    const saved = readShard(path);
+    const why = "code" in saved ? null : mismatch(saved, { ...asked, shard: saved.shard }, path, out);
+    if (why !== null) return why;
+  }
+  return null;
+}
+
+function mismatch(saved: AnyShard, asked: AnyShard, path: string, out: string): Refusal | null {
   const code = "CAMPAIGN_DIFFERS";
   if (commandOf(saved) !== commandOf(asked)) {
     const message = `The folder holds a ${saved.format === 1 ? "campaign" : "sweep"} with other options.`;
@@ -97,7 +111,7 @@ function savedShard<Shard extends AnyShard>(asked: Shard, out: string): Shard | 
       next: `name another --out, or go on with: ${commandOf(saved)} --out ${quoted(out)}`,
     };
   }
-  if (digestOf(saved) === digestOf(asked)) return saved as Shard;
+  if (digestOf(saved) === digestOf(asked)) return null;
   const message = "The folder holds this sweep, played with another build of vigosim or another text of the scenario.";
   return { code, message, value: path, next: "name another --out, or leave it out to get a new folder" };
 }

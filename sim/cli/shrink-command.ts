@@ -9,15 +9,16 @@ import { playerOf } from "../campaign/player.ts";
 import { endTrial } from "../fuzz/written/outcome.ts";
 import { shrinkScenario } from "../fuzz/written/shrinker.ts";
 import { loadScript, withoutPurpose, type Script } from "../fuzz/written/trial.ts";
-import { refuse } from "../host/failures.ts";
+import { errorCode, refuse } from "../host/failures.ts";
 import { contentOfFile } from "../host/file-content.ts";
+import { withOverrides } from "../host/files.ts";
 import { notWrittenText, whyNoFolder } from "../host/out-file.ts";
-import { linesOf, modeFlags, repeatCommand, type RunMode, type RunReport } from "../report/verdict-text.ts";
+import { linesOf, modeFlags, repeatCommand, setFlags, type RunMode, type RunReport } from "../report/verdict-text.ts";
 import { contentText } from "../scenario/content-text.ts";
 import { boltNames } from "../scenario/load.ts";
 import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
 import { openFiles, stacksSeenFrom } from "./fuzz-files.ts";
-import { format, minutes, whole, type OutputFormat } from "./option-values.ts";
+import { format, minutes, overrides, whole, type OutputFormat } from "./option-values.ts";
 
 interface ShrinkOptions extends RunMode {
   readonly seed?: number;
@@ -50,6 +51,7 @@ export function addShrink(root: Command): void {
     .description("Make a failing scenario smaller. Exit 0: it was written, 1: the scenario passes, 2: a file is wrong.")
     .argument("<file>", "the scenario that fails")
     .option("--seed <n>", "the seed with which it fails, if that is not the file's", whole)
+    .option("--set <name=value>", "change a setting first, as in vigosim run", overrides)
     .option("--out <file>", "where the small scenario is written (default: NAME.shrunk.yaml, beside the file)")
     .option("--force", "replace that file if it exists", false)
     .option("--minutes <m>", "end after so long, with the smallest scenario so far", minutes, 10)
@@ -76,8 +78,11 @@ function shrinkFile(path: string, options: ShrinkOptions): void {
     const message = "This is a folder, and one scenario is shrunk at a time.";
     return refuse({ code: "USAGE_INVALID", message, value: path, next: "name one of its files" });
   }
-  const [opened] = openFiles([path]) ?? [];
-  if (opened === undefined) return;
+  const { set = [], ...mode } = options;
+  const [written] = openFiles([path]) ?? [];
+  if (written === undefined) return;
+  const opened = withOverrides(written, set);
+  if ("code" in opened) return refuse(opened);
   // A file that ships with the package gets its shrunk form in the working folder.
   const stem = (opened.file === path ? path : basename(opened.file)).replace(/\.ya?ml$/u, "");
   const { out = `${stem}.shrunk.yaml`, seed = opened.scenario.seed } = options;
@@ -96,23 +101,29 @@ function shrinkFile(path: string, options: ShrinkOptions): void {
   const why = whyNoFolder(dirname(out));
   if (why !== null)
     return refuse({ code: "FILE_NOT_WRITTEN", message: `${why}.`, value: out, next: "name another file with --out" });
-  process.stderr.write(`Shrinking ${sizeText(before)}, for at most ${countText(options.minutes, "minute")}.\n`);
+  const made = `vigosim shrink ${quoted(opened.file)}${setFlags(set)} --seed ${seed}${modeFlags(options)}`;
+  const save = ({ content }: Script, flag: "w" | "wx"): void => {
+    const stacks = stacksSeenFrom(dirname(out), content);
+    const placed = { ...content, ...(stacks !== null && { stacks_in: stacks }) };
+    writeFileSync(out, contentText(placed, `Made by: ${sanitizeForTerminal(made)}`), { flag });
+  };
   const untilMs = performance.now() + options.minutes * 60_000;
   const isStopped = (): boolean => performance.now() > untilMs;
-  const small = shrinkScenario(whole, { player, isStopped });
-  const complete = !isStopped();
-  const stacks = stacksSeenFrom(dirname(out), small.script.content);
-  const content = { ...small.script.content, ...(stacks !== null && { stacks_in: stacks }) };
+  let small = whole;
   try {
-    const comment = `Made by: vigosim shrink ${sanitizeForTerminal(quoted(opened.file))} --seed ${seed}${modeFlags(options)}`;
-    writeFileSync(out, contentText(content, comment), { flag: options.force ? "w" : "wx" });
+    save(script, options.force ? "w" : "wx");
+    const budget = `for at most ${countText(options.minutes, "minute")}`;
+    process.stderr.write(`Shrinking ${sizeText(before)}, ${budget}. After Ctrl-C, the file has the smallest so far.\n`);
+    small = shrinkScenario(whole, { player, isStopped, onSmaller: (smaller) => save(smaller, "w") });
   } catch (error) {
+    if (errorCode(error) === "") throw error;
     return refuseFile(out, error);
   }
+  const complete = !isStopped();
   const run = { ...small.result, file: out };
   const after = sizeOf(small.script);
   const lines = [
-    linesOf(run, repeatCommand(run, { ...options, failFast: true })),
+    linesOf(run, repeatCommand(run, { ...mode, failFast: true })),
     `Shrunk from ${sizeText(before)} to ${sizeText(after)}: ${sanitizeForTerminal(out)}`,
     ...(complete ? [] : ["The time ran out. Shrink that file again to go on."]),
   ];
@@ -120,7 +131,8 @@ function shrinkFile(path: string, options: ShrinkOptions): void {
 }
 
 function refuseFile(out: string, error: unknown): void {
-  process.stderr.write(notWrittenText(out, error, "name another file with --out, or replace this one with --force"));
+  const orForce = errorCode(error) === "EEXIST" ? ", or replace this one with --force" : "";
+  process.stderr.write(notWrittenText(out, error, `name another file with --out${orForce}`));
   process.exitCode = 2;
 }
 

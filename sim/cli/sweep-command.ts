@@ -87,7 +87,7 @@ async function sweep(file: string, options: SweepOptions): Promise<void> {
   }
   const [number, shards] = options.shard;
   const plan: SweepPlan = {
-    file,
+    file: file.replace(/^\.\/(?!-)/u, ""),
     scenario: opened.scenario.name,
     axes,
     seeds: [...seeds],

@@ -10,6 +10,7 @@ import { delayText } from "./text.ts";
 export interface Bound {
   readonly figure: FigureName;
   readonly at_most: number;
+  readonly despite_faults?: boolean | undefined;
 }
 
 /** How a limit is written in each unit. */
@@ -45,16 +46,21 @@ export function withLimit<Given extends z.infer<z.ZodObject<typeof boundFields>>
 
 function limitOf(given: string | number, unit: FigureUnit): number | undefined {
   if (typeof given === "number") return unit === "ms" ? undefined : given;
-  if (unit !== "ms") return unit === "B/s" ? parseSize(given) : undefined;
-  const us = parseDuration(given);
+  // Figures are printed as `700 ms` and `2 kB/s`, and may be copied so.
+  const text = given.replace(" ", "");
+  if (unit === "B/s") return parseSize(text.replace(/\/s$/u, ""));
+  if (unit !== "ms") return unit === "1/s" && /^\d+(?:\.\d+)?\/s$/u.test(text) ? Number.parseFloat(text) : undefined;
+  const us = parseDuration(text);
   return us === undefined ? undefined : us / 1_000;
 }
 
 /** Says what was expected and what happened; null if the figures keep the bound. */
-export function breachOf({ figure, at_most: limit }: Bound, figures: Figures): string | null {
+export function breachOf({ figure, at_most: limit, despite_faults }: Bound, figures: Figures): string | null {
   const { unit, read, of }: FigureKind = figureTable[figure];
   const value = read(figures);
   if (typeof value === "number" && value <= limit) return null;
+  // An added fault may take away what was to be measured.
+  if (value === null && despite_faults === true) return null;
   const expected = `expected ${figure} to be at most ${unit === "ms" ? durationText(ofMs(limit)) : limit + (unit === "B/s" ? " B/s" : "")}`;
   const hint = of === "write_spread" ? "; a write counts only if its bolt can reach another" : "";
   if (value === null) return `${expected}, but the run gave nothing to measure, so the bound proves nothing${hint}`;

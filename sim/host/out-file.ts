@@ -7,6 +7,8 @@ import { errorCode } from "./failures.ts";
 
 /** Why the file cannot be written, or null. Creates a missing file and its folder; an existing one keeps its content. */
 export function whyUnwritable(path: string): string | null {
+  // `--report *.yaml` takes the first scenario for the name of the report.
+  if (/\.ya?ml$/iu.test(path) && existsSync(path)) return `it would replace the scenario ${path}`;
   return whyNot(() => closeSync(openInFolder(path, "a")));
 }
 

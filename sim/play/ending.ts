@@ -79,6 +79,8 @@ export function endingOf(run: ScenarioRun): Ending {
     return { sides: [], state, unjudged, ...known };
   };
   if (tooSoon !== null) return nothing(tooSoon);
+  if (world.processes.every((one) => (one.isUp() ? one.isPaused() : one.isLeftDown)))
+    return nothing("all servers are down or paused");
   if (endless.some(({ fault }) => fault === "stream-corrupt")) return nothing("the fault stream-corrupt never ends");
   if (world.calm.linesFreeForUs() < afterFullLineUs)
     return nothing("a line is still full; give it more time with settle");

@@ -111,9 +111,15 @@ export class Strikes {
 
   /** In the order in which the faults began. */
   counts(): FaultCount[] {
-    return this.#begun.map(({ fault: { fault, at }, deed, struck }) => {
+    return this.#begun.map(({ fault: given, deed, struck }) => {
+      const { fault, at } = given;
+      // A list of bolts is one fault for each, and these would all read alike.
+      const hasTwin = this.#begun.some(
+        ({ fault: other }) => other !== given && other.fault === fault && other.at === at,
+      );
+      const of = hasTwin && "bolt" in given ? ` of ${given.bolt}` : "";
       const words = deed.replace("#", String(struck)).replaceAll(/\((\w+)\)/gu, struck === 1 ? "" : "$1");
-      return { fault, atUs: at, struck, text: `${fault} at ${durationText(at)}: ${words}` };
+      return { fault, atUs: at, struck, text: `${fault}${of} at ${durationText(at)}: ${words}` };
     });
   }
 

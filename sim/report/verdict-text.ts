@@ -48,6 +48,11 @@ export function modeFlags({ bytes, realCrypto, strict, failOnLimitations }: Part
     .join("");
 }
 
+/** Each override as an option, with a space before it. */
+export function setFlags(set: readonly string[]): string {
+  return set.map((one) => ` --set ${quoted(one)}`).join("");
+}
+
 export const realNetworks = ["loopback", "netns"] as const;
 export type RealNetwork = (typeof realNetworks)[number];
 
@@ -140,9 +145,8 @@ export function reportOf(
 
 /** The command that repeats the run, quoted for a shell. */
 export function repeatCommand({ file, seed, on }: Pick<RunReport, "file" | "seed" | "on">, mode: RunMode): string {
-  const overrides = (mode.set ?? []).map((one) => ` --set ${quoted(one)}`).join("");
   const flags = `${modeFlags(mode)}${mode.failFast === true ? " --fail-fast" : ""}`;
-  return `vigosim ${on === undefined ? "run" : `real --on ${on}`} ${quoted(file)}${overrides} --seed ${seed}${flags}`;
+  return `vigosim ${on === undefined ? "run" : `real --on ${on}`} ${quoted(file)}${setFlags(mode.set ?? [])} --seed ${seed}${flags}`;
 }
 
 /**

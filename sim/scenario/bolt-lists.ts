@@ -27,10 +27,10 @@ export function withOneBoltEach(content: unknown): Expanded {
     if (!listable.has(rest["fault"]) || !Array.isArray(given) || given.length === 0 || given.length > boltsMax)
       return [{ step, at, field: ["bolt"] }];
     const isList = Array.isArray(bolt ?? bolts);
-    return given.map((one: unknown, item) => ({
+    return [...new Set<unknown>(given)].map((one) => ({
       step: { ...rest, bolt: one },
       at,
-      field: isList ? [field, item] : [field],
+      field: isList ? [field, given.indexOf(one)] : [field],
     }));
   });
   return {

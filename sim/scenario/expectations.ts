@@ -11,6 +11,7 @@ import type { ObservedRun } from "./observed.ts";
 import { holds } from "./state-check.ts";
 import { actualText, valueText } from "./state-text.ts";
 import { spelled } from "./spellings.ts";
+import { figureTable } from "../figures/table.ts";
 
 interface TrackedExpectation {
   readonly expectation: StateExpectation;
@@ -100,7 +101,10 @@ export class Expectations {
 
   /** The verdicts on the bounds. Those of a run on real processes are left to its simulation. */
   judgeFigures(figures: Figures): void {
-    for (const breach of this.#bounds.flatMap((bound) => breachOf(bound, figures) ?? [])) this.#fail(breach);
+    // A bound that is really broken comes first, since the first violation is the one that is shrunk and explained.
+    const isEmpty = ({ figure }: Bound): number => Number(figureTable[figure].read(figures) === null);
+    const bounds = this.#bounds.toSorted((a, b) => isEmpty(a) - isEmpty(b));
+    for (const breach of bounds.flatMap((bound) => breachOf(bound, figures) ?? [])) this.#fail(breach);
   }
 
   /** The states that were awaited after the heal, and had nothing to recover from, and those that could not come about. */

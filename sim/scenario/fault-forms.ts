@@ -217,11 +217,10 @@ export const faultForms = [
     "Each of these bolts reaches only its two neighbors among them; the last is next to the first.",
     {
       until,
-      bolts: z
-        .array(name("a bolt"))
-        .min(4, "In a ring of fewer than four bolts, all are neighbors.")
-        .max(100)
-        .describe("The bolts, in their order."),
+      bolts: names("The bolts, in their order; `all` stands for b1, b2, ...").refine(
+        (bolts) => bolts.join() === "all" || (bolts.length >= 4 && bolts.length <= 100),
+        "A ring has 4 to 100 bolts; in a smaller one, all are neighbors.",
+      ),
     },
   ),
   form("flapping", repeating(ofServer), "A partition that comes and goes.", {

@@ -107,7 +107,7 @@ function checked(
     if (problems.length >= complaintLimit) throw new TooManyProblems();
   };
   const warn: Complain = (path, complaint) => void warnings.push(read.problemAt(path, complaint));
-  let scenario = withAllAdmitted(read.value);
+  let scenario = withAllSpelledOut(read.value);
   try {
     const stacks = readFolders(scenario, file, complain);
     problems.push(...stacks.problems);
@@ -128,14 +128,14 @@ function checked(
   return { ok: false, problems: [...warnings.filter(({ path }) => path.endsWith(".hostname")), ...problems] };
 }
 
-/** Spells out `bolts: all` in the step `admit`, unless a server has that name. */
-function withAllAdmitted(scenario: Scenario): Scenario {
-  const admitsAll = (step: ScenarioEvent): step is Extract<ScenarioEvent, { do: "admit" }> =>
-    "do" in step && step.do === "admit" && step.bolts.join() === "all";
-  if (!scenario.steps.some(admitsAll) || knownNames(scenario).bolts.has("all")) return scenario;
+/** Spells out `bolts: all` in the step `admit` and the fault `ring`, unless a server has that name. */
+function withAllSpelledOut(scenario: Scenario): Scenario {
+  const namesAll = (step: ScenarioEvent): step is Extract<ScenarioEvent, { do: "admit" } | { fault: "ring" }> =>
+    ("do" in step ? step.do === "admit" : step.fault === "ring") && "bolts" in step && step.bolts?.join() === "all";
+  if (!scenario.steps.some(namesAll) || knownNames(scenario).bolts.has("all")) return scenario;
   const counted = boltNames(scenario).slice(0, scenario.bolts.count);
   const steps = scenario.steps.map((step) =>
-    admitsAll(step) ? { ...step, bolts: counted.filter((bolt) => bolt !== step.by) } : step,
+    namesAll(step) ? { ...step, bolts: counted.filter((bolt) => !("by" in step) || bolt !== step.by) } : step,
   );
   return { ...scenario, steps };
 }

@@ -37,6 +37,8 @@ export interface Point {
   readonly unjudged: SomeSeeds | null;
   /** Seeds that ended with machines that wait for their bolt. */
   readonly waiting: SomeSeeds | null;
+  /** Seeds that ended with bolts that cannot reach each other. */
+  readonly apart: SomeSeeds | null;
   readonly limitations: readonly (SomeSeeds & { readonly id: string; readonly headline: string })[];
   readonly figures: Readonly<Partial<Record<FigureName, Statistic>>>;
 }
@@ -143,6 +145,7 @@ function pointOf(plan: SweepPlan, shards: readonly SweepShard[], point: number, 
     unconverged: some((run) => isUnconverged(run, plan)),
     unjudged: some((run) => run.unjudged === true),
     waiting: some((run) => run.waiting === true),
+    apart: some((run) => run.apart === true),
     limitations: [...new Set(runs.flatMap((run) => run.limitations ?? []))].flatMap((id) => {
       const relying = some((run) => run.limitations?.includes(id) === true);
       return relying === null ? [] : { id, headline: firstText("headlines", id) ?? id, ...relying };

@@ -33,6 +33,7 @@ const runSchema = z.object({
   failed: z.literal(true).optional(),
   unjudged: z.literal(true).optional(),
   waiting: z.literal(true).optional(),
+  apart: z.literal(true).optional(),
   limitations: z.array(z.string()).optional(),
 });
 export type SweptRun = z.infer<typeof runSchema>;
@@ -97,7 +98,15 @@ export function caveatKey(point: number, figure: string): string {
   return `${point} ${figure}`;
 }
 
-export function measured({ ok, violations, figures, unjudged, waiting, limitations = [] }: RunReport): Measured {
+export function measured({
+  ok,
+  violations,
+  figures,
+  unjudged,
+  waiting,
+  sides = [],
+  limitations = [],
+}: RunReport): Measured {
   const kinds = figureNames.map((name): readonly [string, FigureKind] => [name, figureTable[name]]);
   const [first] = violations;
   return {
@@ -106,6 +115,7 @@ export function measured({ ok, violations, figures, unjudged, waiting, limitatio
       ...(!ok && { failed: true }),
       ...(unjudged !== undefined && { unjudged: true }),
       ...(waiting !== undefined && { waiting: true }),
+      ...(sides.length > 1 && { apart: true }),
       ...(limitations.length > 0 && { limitations: limitations.map(({ id }) => id) }),
     },
     violation: first === undefined ? null : `${first.oracle_name ?? first.oracle}: ${first.text}`,

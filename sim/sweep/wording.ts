@@ -88,7 +88,7 @@ export function troubleNotes({ points }: SweepResults): Note[] {
   ];
 }
 
-/** A note for each known limitation that runs relied on, for unjudged ends, waiting machines and each caveat. */
+/** A note for each known limitation that runs relied on, for each kind of unusual end, and for each caveat. */
 export function generalNotes({ points }: SweepResults, shown: readonly FigureName[]): Note[] {
   const noteOf = (all: readonly SomeSeeds[], text: (runs: string) => string): Note[] => {
     const runs = all.reduce((sum, { seeds }) => sum + seeds, 0);
@@ -113,6 +113,10 @@ export function generalNotes({ points }: SweepResults, shown: readonly FigureNam
     ...noteOf(
       points.flatMap(({ waiting }) => waiting ?? []),
       (runs) => `${runs} ended with machines that wait for their bolt.`,
+    ),
+    ...noteOf(
+      points.flatMap(({ apart }) => apart ?? []),
+      (runs) => `${runs} ended with bolts cut off from each other. No write is awaited across a cut.`,
     ),
     ...[...caveats].map((caveat) => ({ text: `* ${caveat}` })),
   ];

@@ -62,6 +62,7 @@ test("a sweep that is cut short goes on where it ended, but not with a changed s
 
   writeFileSync(join(cwd, "my scenario.yaml"), sweptScenario.replace("21s", "22s"));
   expect(typed(cwd, `${sweep} --out here`).stderr).toMatch(/^CAMPAIGN_DIFFERS: .*another text of the scenario/u);
+  expect(typed(cwd, `${sweep} --shard 2/2 --out here`).stderr).toMatch(/^CAMPAIGN_DIFFERS: .*other options/u);
   expect(typed(cwd, "vigosim campaign --seeds 1..1 --out here").stderr).toMatch(/^CAMPAIGN_DIFFERS: .* a sweep/u);
   expect(resultsOf(cwd, sweep).points).not.toEqual(resumed.points);
   expect(typed(cwd, "vigosim merge sweeps").stderr).toMatch(/^CAMPAIGN_DIFFERS: .*cannot be added/u);

@@ -78,6 +78,23 @@ test("fuzz says how many expectations it has left out", async () => {
   expect([code, stdout]).toEqual([0, expect.stringContaining("left out: 1 expectation without despite_faults")]);
 });
 
+test.each(["run", "fuzz"])("%s replaces no scenario by a report", async (command) => {
+  const file = scenarioIn(tempFolder());
+  const text = readFileSync(file, "utf8");
+  for (const option of ["--report", "--junit"]) {
+    const { code, stderr } = await vigosim([command, option, file, file, "--seed", "1"]);
+    expect([code, stderr]).toEqual([2, expect.stringContaining("would replace the scenario")]);
+  }
+  expect(readFileSync(file, "utf8")).toBe(text);
+});
+
+test("shrink takes the settings with which a sweep has failed", async () => {
+  const file = scenarioIn(tempFolder(), cut.replace("50s", "31s"));
+  expect((await vigosim(["shrink", file])).code).toBe(1);
+  expect((await vigosim(["shrink", file, "--set", "isolate.until=50s"])).code).toBe(0);
+  expect((await vigosim(["run", file.replace(".yaml", ".shrunk.yaml")])).code).toBe(1);
+});
+
 test("shrink says that a scenario passes, and writes nothing", async () => {
   const file = scenarioIn(tempFolder());
   const { code, stdout } = await vigosim(["shrink", file]);

@@ -27,6 +27,7 @@ export interface Shrinking<Result> {
   readonly player: Player<Result>;
   /** Whether shrinking is to end with what it has. */
   readonly isStopped: () => boolean;
+  readonly onSmaller?: (script: Script) => void;
   /** Equal for violations of one cause; `failureKeyOf` unless given. */
   readonly keyOf?: (violation: Violation) => string | null;
 }
@@ -223,6 +224,7 @@ class Shrinker<Result> {
       outcome !== null && this.#failsAlike(outcome) && (trigger === null || this.#passesWithout(script, trigger));
     if (isKept) this.kept = outcome;
     else this.#rejected.add(text);
+    if (isKept) this.#how.onSmaller?.(script);
     return isKept;
   }
 

@@ -998,7 +998,7 @@ export type Fault = {
   | {
       /** Each of these bolts reaches only its two neighbors among them; the last is next to the first. */ readonly fault: "ring";
       /** When it ends; never unless given. */ readonly until?: string;
-      /** The bolts, in their order. */ readonly bolts: ReadonlyArray<string>;
+      /** The bolts, in their order; `all` stands for b1, b2, ... */ readonly bolts: string | ReadonlyArray<string>;
     }
   | {
       /** A partition that comes and goes. */ readonly fault: "flapping";

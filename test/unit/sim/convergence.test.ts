@@ -144,7 +144,7 @@ test("the figures of shards add up, also beside a shard that has none", () => {
     excused: { [title]: 3 },
   });
   expect(assertionsText(summary)).toMatch(/^ +2 +5 +P2 a push$/mu);
-  expect(figuresText(summary)).toContain("order-not-passed-on 3");
+  expect(figuresText(summary)).toMatch(/ 3 .*\(order-not-passed-on\)/u);
 });
 
 test("a recovery key that cuts off its own ground leaves no difference", () => {

@@ -9,7 +9,6 @@ import { linesOf, reportOf } from "../../../sim/report/verdict-text.ts";
 import { encodeCatalog } from "../../../src/core/policy/codec.ts";
 import { a } from "../../support/apply-catalog.ts";
 import { playLines } from "../../support/play-lines.ts";
-import { endingOf } from "../../../sim/play/ending.ts";
 
 const split = [
   "name: b2 misses an admission",
@@ -38,7 +37,8 @@ test.each([
 
 test("rosters that have not converged are reported in words, and alike whatever they lack", () => {
   const verdict = playLines(split);
-  const violations = verdict.run.checker.finish(endingOf(verdict.run).sides, []);
+  const { checker, world } = verdict.run;
+  const violations = checker.finish([{ servers: world.processes, apart: [], machines: world.envoys }], []);
   const report = reportOf("split.yaml", { ...verdict, violations }, 1);
   const text = "its roster still differs from that of b1; b2 lacks the admission of late by b1";
   expect(linesOf(report, "")).toContain(`I12 rosters-converge at 31 s on b2: ${text}`);

@@ -49,7 +49,7 @@ test("SM-9 I13 another fleet under a version that its author told, or none where
   expect(fleets.check(b2, 0)).toEqual([]);
   const wrong = { version: own.version, tree: FleetTree.empty } as FleetHistory;
   const liar = holding(b2, (author) => (author === b1.id ? wrong : null));
-  expect(fleets.check(liar, 0)).toEqual([["I13", expect.stringContaining("holds another fleet")]]);
+  expect(fleets.check(liar, 0)).toEqual([["I13", expect.stringContaining("differs from another with its version")]]);
   expect(fleets.atEnd([b1, b2], 100_000_000)).toEqual([]);
   expect(fleets.atEnd([b1, liar], 10_000_000)).toEqual([]);
   expect(fleets.atEnd([b1, liar], 100_000_000)).toEqual([

@@ -22,7 +22,7 @@ test("optional parameters, words to choose from and what stands there unless giv
 });
 
 test("steps and faults stand under the headings of their subjects", () => {
-  expect(formsOverview()).toMatch(/^ {2}the network\n {4}partition, isolate, /mu);
-  expect(formsOverview()).toMatch(/^ {2}clocks\n {4}clock-jump, clock-drift, clock-freeze\n/mu);
+  expect(formsOverview()).toMatch(/^ {2}THE NETWORK: partition, isolate, /mu);
+  expect(formsOverview()).toMatch(/^ {2}CLOCKS: clock-jump, clock-drift, clock-freeze\n/mu);
   expect(formsText()).toMatch(/^# rollouts\n {2}rollout-/mu);
 });

@@ -79,6 +79,24 @@ test.each(["takeover", "remove"])("a machine waits until it has had the time to 
   expect([found(verdict), verdict.waiting]).toEqual(["", [expect.objectContaining({ bolt: "b4" })]]);
 });
 
+test.each(["crash", "pause"])("after a %s of all bolts, the verdict says that nothing was judged", (fault) => {
+  const { ok, unjudged, sides } = played([`{at: 60s, fault: ${fault}, bolts: [b1, b2, b3, b4, b4]}`]);
+  expect([ok, unjudged, sides]).toEqual([true, "all servers are down or paused", undefined]);
+});
+
+test("bounds are written as figures are printed, and one that holds despite faults may have nothing to measure", () => {
+  const bounds = [
+    "{figure: heal, at_most: 1s, despite_faults: true}",
+    "{figure: stale_worst, at_most: 700 ms}",
+    "{figure: messages_sent, at_most: 100/s}",
+    "{figure: bytes_sent, at_most: 1 B/s}",
+  ];
+  expect(found(played([pin], undefined, `expect: [${bounds.join(", ")}]`)).split("\n")).toEqual([
+    expect.stringContaining("bytes_sent to be at most 1 B/s, but it was"),
+    expect.stringContaining("stale_worst to be at most 700ms, but the run gave nothing to measure"),
+  ]);
+});
+
 test("an unmet expectation fails beside a bolt that is left down", () => {
   const verdict = played(
     ["{at: 60s, fault: crash, bolt: b4}"],
@@ -106,7 +124,7 @@ test("each side of a lasting split is judged by itself", () => {
   expect(found(unserved)).toContain("I1 web.b4.example.com belongs to b4 and has not been served");
 });
 
-test.each(["fault: ring, bolts: [b1, b2, b3, b4]", "fault: one-way, from: b1, to: b3"])(
+test.each(["fault: ring, bolts: [b1, b2, b3, b4]", "fault: ring, bolts: all", "fault: one-way, from: b1, to: b3"])(
   "with {%s} a row has to reach every bolt through the others",
   (fault) => {
     const steps = [`{at: 60s, ${fault}}`, pin];
