@@ -189,7 +189,11 @@ function waitingMachines(
         group.every((one) => one === bolt || !one.isServing() || reachesBolt(envoy, one, world.conditions)),
     );
     const isUnordered = because === "down" && !bolt.isLeftDown;
-    const isEarly = taker !== undefined && world.loop.nowUs < lossOf(bolt, scenario) + askingUs(envoy, taker, scenario);
+    // A machine that waits to be admitted has asked already.
+    const isEarly =
+      taker !== undefined &&
+      !envoy.isUnconfirmed &&
+      world.loop.nowUs < lossOf(bolt, scenario) + askingUs(envoy, taker, scenario);
     if ((taker === undefined || isEarly) && !isUnordered) waiting.set(envoy, { bolt, because });
     else if (isCut) takers.set(envoy, taker ?? groups[0]);
   }

@@ -54,11 +54,11 @@ test("PL-18 a bolt that is back hears who has left it, also from one it is linke
     "  - {at: 30s, do: enrol, on: b1, hostname: web1.b2.example.com, beside: b1}",
     "  - {at: 60s, fault: power-cut, bolt: b2, until: 200s}",
     "  - {at: 105s, do: takeover, on: b1, bolt: b2}",
-    "  - {at: 195s, fault: bridge, groups: [[b2], [b3]], by: b4, until: 400s}",
+    "  - {at: 195s, fault: bridge, groups: [[b2], [b1]], by: b4, until: 400s}",
     "  - {at: 215s, do: return, on: b4, bolt: b2}",
     "settle: 5m",
   ]);
-  expect(ownersOf(verdict)).toEqual(["b3"]);
+  expect(ownersOf(verdict)).toEqual(["b1"]);
   expect(verdict.violations).toEqual([]);
   expect(askSim(verdict, "b1", { type: "licence" })).toMatchObject({ licence: { counted: 1 } });
 });
