@@ -187,12 +187,16 @@ function isExcused(
 /**
  * Whether the agent knows no bolt that is still a member, while one of those was fenced, was removed until a cut
  * undid that, or was admitted after the agent's fallback list was signed. Such bolts are on no list, so only
- * `vigo enroll --again` helps then.
+ * `vigo enroll --again` helps then. The same holds if its bolt was removed, and its spanner has no member left.
  */
 export function isStranded({ saved }: SimEnvoy, healthy: readonly SimProcess[], wereOut: ReadonlySet<BoltId>): boolean {
   if (saved === null || saved.fallback === null) return false;
   const known = [saved.receipt.message.placement.owner, ...saved.fallback.message.endpoints.map(({ bolt }) => bolt)];
   const members = healthy.filter((process) => process.status()?.phase === "member");
+  const { genesis, placement } = saved.receipt.message;
+  // A spanner that is founded anew takes in only the machines that its founder had.
+  if (members.length > 0 && members.every((one) => one.genesis() !== genesis && one.id !== placement.owner))
+    return wereOut.has(placement.owner);
   const { rank } = saved.fallback.message;
   const isUnlisted = (member: SimProcess): boolean => wereOut.has(member.id) || admissionRank(member) > rank;
   return !members.some(({ id }) => known.includes(id)) && members.some(isUnlisted);

@@ -217,7 +217,10 @@ export class HistoryProbe implements Probe {
   #focus([first]: Verdict["violations"]): History["focus"] {
     const { world, envoys } = this.#run;
     const words = first === undefined ? [] : [first.bolt, ...(first.text.match(/[\w-]+(?:\.[\w-]+)*/gu) ?? [])];
-    const names = [...new Set(words)].filter((word) => this.#run.find(word) !== undefined || envoys.has(word));
+    // An expectation about all bolts lists the good ones too, so what is missing at that moment says more.
+    const isAboutAll = first?.oracle === "expect" && first.text.includes(": that ");
+    const isBolt = (word: string): boolean => !isAboutAll && this.#run.find(word) !== undefined;
+    const names = [...new Set(words)].filter((word) => isBolt(word) || envoys.has(word));
     const owners = names.flatMap((name) => envoys.get(name)?.placement()?.owner ?? []);
     const [bolt] = [
       ...names.flatMap((name) => this.#run.find(name) ?? []),

@@ -101,7 +101,7 @@ test("TI-23 what fails is told with a line that has it again, kept, and in the J
   const [property, scenario, ...others] = await again(folder, out);
   expect(others).toEqual([]);
   expect(property).toMatchObject({ code: 1, out: expect.stringContaining('Counterexample: [1000,""]') as string });
-  expect(scenario).toMatchObject({ code: 1, out: expect.stringMatching(/^ +I9 .* rows wait$/mu) as string });
+  expect(scenario).toMatchObject({ code: 1, out: expect.stringMatching(/^ +I9 .* rows wait for /mu) as string });
 });
 
 test("TI-23 exit 0 when properties and scenarios were tried in the time given, and all held", async () => {

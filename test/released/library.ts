@@ -103,8 +103,8 @@ export function libraryTests(installed: string): void {
 
   test("the examples of the manual have the right types, and pass under node:test and vitest", () => {
     const tests = Object.keys(examples).filter((name) => name.endsWith(".test.mjs"));
-    expect(tests.length).toBe(3);
-    expect(page.match(/^```js/gmu)?.length).toBe(3);
+    expect(tests.length).toBe(4);
+    expect(page.match(/^```js/gmu)?.length).toBe(4);
     expect(examples["rollback.test.mjs"]?.split("\n").length).toBeLessThan(40);
     const node = project(installed, examples, ["fast-check", "@types/node"]);
     node(...strictly, "--module", "nodenext", "--types", "node", "--allowJs", "--checkJs", ...tests);

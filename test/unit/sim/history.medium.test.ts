@@ -230,6 +230,14 @@ test("a report opens at the bolt of its violation, and not at a server that neve
   expect(history.events.find(([, id]) => id === history.suspect)?.[3]).toBe(1);
 });
 
+test("after an unmet expectation about all bolts, a report opens at the one that lacks something", () => {
+  const { history } = recorded(
+    ["at: 10s, fault: isolate, bolts: b3, until: 25s", "at: 11s, do: publish, on: b2, says: new"],
+    "settle: 30s\nexpect: [{at: 20s, expect: {that: one policy everywhere}}]",
+  );
+  expect(firstQuestion(history, 20e6).who).toBe("b3");
+});
+
 test("a report shows an exchange that is open, and the event in which its wait began", () => {
   const { history } = recorded(
     [
