@@ -138,7 +138,7 @@ function claimBars({ patterns, takesRest }: Request<"reconfigure">["settings"], 
   const isTaking = takesRest === true && own?.restSince === null;
   const isOverlap = overlaps(here, fresh, server.id) || (isTaking && activeRestClaims(here).length > 0);
   const isBesideOlder = here.status.bolts.some(
-    ({ version, marks }) => lacksRest(version ?? "") && !marks.includes("fenced"),
+    ({ version, marks }) => lacksRest(version ?? "") && !marks.includes("fenced") && !marks.includes("this bolt"),
   );
   const isTooOld = isTaking && isBesideOlder;
   return {

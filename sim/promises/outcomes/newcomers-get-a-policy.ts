@@ -13,6 +13,8 @@ export function newcomersGetAPolicy(scene: Scene): Judge {
   const hasExample = (envoy: SimEnvoy, by: SimProcess, sinceUs: number): boolean => {
     const { rollout } = by.status() ?? {};
     const settled = rollout === undefined ? Infinity : rollout.lacksBase === true ? 0 : (rollout.base ?? 0);
+    // After two publishes at once, the base and the unfinished version have the same number.
+    if (settled === rollout?.version) return false;
     return world.envoys.some((one) => {
       const { catalog = null, version = Infinity } = one.work?.policy ?? {};
       const isAlike = one.enrollment.token === envoy.enrollment.token && one.authors === null;
