@@ -114,9 +114,8 @@ export class Strikes {
     return this.#begun.map(({ fault: given, deed, struck }) => {
       const { fault, at } = given;
       // A list of bolts is one fault for each, and these would all read alike.
-      const hasTwin = this.#begun.some(
-        ({ fault: other }) => other !== given && other.fault === fault && other.at === at,
-      );
+      const isAlike = (other: Fault): boolean => other !== given && other.fault === fault && other.at === at;
+      const hasTwin = struck > 0 && this.#begun.some((other) => other.struck > 0 && isAlike(other.fault));
       const of = hasTwin && "bolt" in given ? ` of ${given.bolt}` : "";
       const words = deed.replace("#", String(struck)).replaceAll(/\((\w+)\)/gu, struck === 1 ? "" : "$1");
       return { fault, atUs: at, struck, text: `${fault}${of} at ${durationText(at)}: ${words}` };

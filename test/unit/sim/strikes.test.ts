@@ -77,3 +77,8 @@ test("every output has the warning, and a strict run still passes", () => {
   const crash = { at: "15s", fault: "crash", bolt: "b1" } as const;
   expect(play({ name: "twice", bolts: { count: 1 }, steps: [crash, crash] }).warnings).toEqual([warning]);
 });
+
+test("faults that strike several bolts at once name each", () => {
+  const report = reportOf("pair.yaml", playLines(story(["at: 15s, fault: restart, bolt: [b1, b2]"])), 1);
+  expect(linesOf(report, "", true)).toMatch(/restart of b1 at 15s: .*\n.*restart of b2 at 15s: /u);
+});
