@@ -73,7 +73,8 @@ export function endingOf(run: ScenarioRun): Ending {
     running.filter((one) => !one.isPaused() && !unable.has(one)),
     world,
   );
-  const { waiting, takers } = waitingMachines(run, groups, endless.length > 0 || groups.length > 1);
+  const isCut = endless.length > 0 || groups.length > 1;
+  const { waiting, takers } = waitingMachines(run, groups, isCut);
   const known = { waiting: byBolt(waiting), unable: [...unable.keys()] };
   const nothing = (unjudged: string, state: Ending["state"] = "unjudged"): Ending => {
     return { sides: [], state, unjudged, ...known };
@@ -84,7 +85,6 @@ export function endingOf(run: ScenarioRun): Ending {
   if (endless.some(({ fault }) => fault === "stream-corrupt")) return nothing("the fault stream-corrupt never ends");
   if (world.calm.linesFreeForUs() < afterFullLineUs)
     return nothing("a line is still full; give it more time with settle");
-  const isCut = endless.length > 0 || groups.length > 1;
   const limited = groups.flatMap((group) => serversApart(group, checker));
   if (shareKey(running)) {
     // Two servers with one key keep overwriting each other's PROFILE, at every bolt.

@@ -45,14 +45,13 @@ test("a fault that begins in the time for faults ends before the last repairs", 
 });
 
 test("seeds draw every fault, every shape of world, and runs in bytes", () => {
-  const ofTopics = (["damage", "load", "days", "cloud"] as const).flatMap((topic) =>
+  const ofTopics = (["damage", "load", "days", "cloud", "convergence"] as const).flatMap((topic) =>
     Array.from({ length: 100 }, (_, seed) => loadGenerated(generateScenario(topic, seed))),
   );
   const steps = [...many, ...ofTopics].flatMap((one) => one.steps);
   const kinds = new Set<string>(steps.map((one) => ("do" in one ? one.do : one.fault)));
   const wanted = [...faultForms.map(({ shape }) => shape.fault.value), "grow", "promote", "leave", "follow-advice"];
-  // A ring is only a short way to write cuts, which seeds draw in other shapes.
-  expect(wanted.filter((kind) => !kinds.has(kind))).toEqual(["ring"]);
+  expect(wanted.filter((kind) => !kinds.has(kind))).toEqual([]);
   const shapes = many.map(({ bolts: { each } }) => `${each["b1"]?.standalone === true} ${each["b1"]?.peers?.standby}`);
   expect(new Set(shapes)).toEqual(new Set(["false undefined", "true undefined", "false b2", "true b2"]));
   expect(new Set(many.map(({ bytes }) => bytes))).toEqual(new Set([true, undefined]));
