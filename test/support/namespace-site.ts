@@ -14,18 +14,19 @@ import { programs } from "./run-program.ts";
 
 type Program = keyof typeof programs;
 
-function inside({ namespace }: NamespaceHost, program: Program, args: readonly string[]): string[] {
-  return ["netns", "exec", namespace, process.execPath, programs[program], ...args];
+function inside({ entrance }: NamespaceHost, program: Program, args: readonly string[]): [string, string[]] {
+  const [first, ...words] = entrance;
+  return [first, [...words, process.execPath, programs[program], ...args]];
 }
 
 /** Runs a program on a machine to its end, and returns its output. */
 export function runOn(machine: NamespaceHost, program: Program, ...args: string[]): string {
-  return execFileSync("ip", inside(machine, program, args), { encoding: "utf8", stdio: "pipe" });
+  return execFileSync(...inside(machine, program, args), { encoding: "utf8", stdio: "pipe" });
 }
 
 /** Starts a program on a machine; it ends with the test. */
 export function startOn(machine: NamespaceHost, program: Program, ...args: string[]): ChildProcessWithoutNullStreams {
-  const child = spawn("ip", inside(machine, program, args));
+  const child = spawn(...inside(machine, program, args));
   onTestFinished(() => void child.kill("SIGKILL"));
   return child;
 }
@@ -116,7 +117,7 @@ export async function foundSpanner(sites: readonly [Site, ...Site[]], folder: st
   const publicText = makeAuthority(authority, tools);
   for (const site of sites) {
     const fingerprint = site.cli("license", "fingerprint").trim();
-    const terms = { customer: "test", tier: "commercial", nodes: "10", expires: "1d", fingerprint };
+    const terms = { customer: "test", tier: "commercial", nodes: "10", expires: "365d", fingerprint };
     installLicense(join(site.folder, "data"), issueLicense({ authority, ...terms }, tools).license);
     writeFileSync(join(site.folder, "data", "license", "authority.pub"), publicText);
     site.start();

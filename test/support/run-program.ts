@@ -34,9 +34,14 @@ export function runProgram(
   input = "",
   { timeout } = { timeout: waitTimeoutMs },
 ): Promise<Ended> {
+  return runCommand(process.execPath, [programs[name], ...args], input, timeout);
+}
+
+/** As `runProgram`, for any command. */
+export function runCommand(file: string, args: readonly string[], input = "", timeout = waitTimeoutMs): Promise<Ended> {
   const options = { timeout, maxBuffer: 64 * 1_024 * 1_024 };
   return new Promise((resolve) => {
-    const child = execFile(process.execPath, [programs[name], ...args], options, (_error, out, err) => {
+    const child = execFile(file, args, options, (_error, out, err) => {
       resolve({ code: child.exitCode ?? -1, out, err });
     });
     // A program that refuses at once reads nothing.
