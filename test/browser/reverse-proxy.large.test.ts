@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { openTls } from "../../src/adapters/crypto/tls.ts";
+import { anyAddress } from "../../src/adapters/os/dialer.ts";
 import { processHost } from "../../src/programs/cli/host.ts";
 import { sharedBrowser } from "../support/browser.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
@@ -67,7 +68,9 @@ async function startNginx(change = (recipe: string): string => recipe): Promise<
     nginx.kill("SIGKILL");
     await ended;
   });
-  await expect.poll(() => processHost.dial("127.0.0.1", port, waitTimeoutMs), { timeout: waitTimeoutMs }).toBe(true);
+  await expect
+    .poll(() => processHost.dial([`127.0.0.1:${port}`], anyAddress), { timeout: waitTimeoutMs })
+    .toHaveProperty("open");
   return folder;
 }
 

@@ -39,7 +39,7 @@ test("the service outlasts a bad file, an outage and a refusal, and then deletes
   agent.start();
   await troubleOf(agent).toMatch(/^TOKEN_CORRUPT/u);
   give(agent, `${token}\nserver: 127.0.0.1:1`);
-  await troubleOf(agent).toContain("127.0.0.1:1 does not answer");
+  await troubleOf(agent).toContain("127.0.0.1:1: connection refused");
   give(agent, `${token}\nhostname: db1.east.example.com`);
   await troubleOf(agent).toMatch(/^VOUCHER_REFUSED/u);
   expect(agent.status()).toMatchObject({ state: "not enrolled", tokenFile: fileOf(agent), process: agent.pid });

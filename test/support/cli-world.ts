@@ -53,7 +53,7 @@ export async function run(line: string, answers: Answers = () => nothing, change
         return answers(verb, input);
       };
     },
-    dial: async () => true,
+    dial: async ([open = ""]) => ({ open }),
     confirm: async () => false,
     input: piped(),
     pause: async () => false,

@@ -22,11 +22,11 @@ function serve(answer: (stream: ServerHttp2Stream) => unknown): Promise<number> 
 }
 
 function dial(port: number, more: Partial<ClientOptions> = {}): ReturnType<typeof GrpcClient.connect> {
-  const times = { connectMs: waitTimeoutMs, ping: { everyMs: waitTimeoutMs, answerMs: waitTimeoutMs } };
+  const times = { handshakeMs: waitTimeoutMs, ping: { everyMs: waitTimeoutMs, answerMs: waitTimeoutMs } };
   return GrpcClient.connect({
     host: "127.0.0.1",
     port,
-    servername: undefined,
+    line: connect(port, "127.0.0.1"),
     tls,
     accepts: () => true,
     ...times,
@@ -36,7 +36,6 @@ function dial(port: number, more: Partial<ClientOptions> = {}): ReturnType<typeo
 
 async function clientOf(port: number, more: Partial<ClientOptions> = {}): Promise<GrpcClient> {
   const client = await dial(port, more);
-  if (!(client instanceof GrpcClient)) throw new Error(client);
   onTestFinished(() => client.close());
   return client;
 }
@@ -78,22 +77,9 @@ test.each([
   expect(await call(await clientOf(port))).toEqual({ code: statusCodes.unavailable, detail, messages: [] });
 });
 
-test("an accepted connection gets the longer time for its handshake, and no more", async () => {
-  const port = await serve(() => undefined);
-  const slow = createServer((near) => {
-    const far = connect(port, "127.0.0.1").on("error", () => undefined);
-    near.on("error", () => undefined);
-    setTimeout(() => near.pipe(far).pipe(near), 1_500);
-  });
-  const made = await dial(await portOf(slow), { connectMs: 1_000, handshakeMs: waitTimeoutMs });
-  expect(made).toBeInstanceOf(GrpcClient);
-  (made as GrpcClient).close();
-  const silent = await portOf(createServer((socket) => socket.resume()));
-  expect(await dial(silent, { connectMs: 20, handshakeMs: 40 })).toBe("unreachable");
-});
-
 test("silence ends an attempt to connect, a call with a time limit, and by a ping one without", async () => {
-  expect(await dial(await portOf(createServer((socket) => socket.resume())), { connectMs: 20 })).toBe("unreachable");
+  const silent = await portOf(createServer((socket) => socket.resume()));
+  await expect(dial(silent, { handshakeMs: 20 })).rejects.toThrow("then TLS hangs");
   const port = await serve(() => undefined);
   expect(await call(await clientOf(port), 20)).toMatchObject({ code: statusCodes.deadlineExceeded });
   const relayed: Socket[] = [];
@@ -116,7 +102,7 @@ test("the first message has a share for X25519, and a server that insists on P-3
       socket.destroy();
     });
   });
-  await dial(await portOf(listener));
+  await dial(await portOf(listener)).catch(() => undefined);
   // Group and length of the share: X25519, or X25519MLKEM768.
   expect(hello).toMatch(/001d0020|11ec04c0/u);
   expect(await clientOf(await portOf(createSecureServer({ ...tls, ecdhCurve: "P-384" })))).toBeInstanceOf(GrpcClient);

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
 import { freePort } from "../../src/programs/trial/trial.ts";
-import { EventRecorder, PeerEnd, newSigner } from "../support/peer-ends.ts";
+import { EventRecorder, PeerEnd, newSigner, unknownTls } from "../support/peer-ends.ts";
 
 /** It has no zone, so nothing would leave this machine even if it were dialled. */
 const linkLocal = "[fe80::1]:1530";
@@ -72,6 +72,28 @@ test("RW-102 an address that takes connections and gives no stream is not probed
     await east.linked(peer.id);
   }
   expect(dials.all).toHaveLength(1);
+});
+
+test("another bolt at the first address, with or without a known key, does not hide the second", async () => {
+  const west = await PeerEnd.open();
+  const north = await PeerEnd.open();
+  for (const end of [west, north]) end.keep([]);
+  const stale = west.address({ grpc: [`127.0.0.1:${north.port}`, `127.0.0.1:${west.port}`] });
+  for (const address of [stale, unknownTls(stale)]) {
+    const east = await PeerEnd.open({ times: { firstWait: 86_400_000, longestWait: 86_400_000 } });
+    east.keep([address]);
+    await east.linked(west.id);
+  }
+});
+
+test("a bolt words a refused connection as every program does", async () => {
+  const east = await PeerEnd.open();
+  const west = await PeerEnd.open({ port: await freePort() });
+  await west.close();
+  east.keep([west.address()]);
+  await east.events.first((one) => one.type === "trouble", "trouble");
+  const why = `127.0.0.1:${west.port}: connection refused: nothing listens on this port`;
+  expect(east.events.all[0]).toEqual({ type: "trouble", why });
 });
 
 test("T9 link-local addresses are not dialled", async () => {

@@ -104,7 +104,13 @@ test("a peer without bulk connections gets the replies to its transfers on the s
 
 test("TR-1 a bulk connection needs the ticket of a stream, and a server with the pinned key", async () => {
   const { east, west } = await across();
-  const route = { peer: west.id, address: `127.0.0.1:${west.port}`, ip: "127.0.0.1" };
+  const route = {
+    peer: west.id,
+    address: `127.0.0.1:${west.port}`,
+    host: "127.0.0.1",
+    port: west.port,
+    ip: "127.0.0.1",
+  };
   for (const tlsPins of [[west.tls.pin], [east.tls.pin]])
     expect(
       await new Promise<Pipe | null>((done) => dialBulk(route, { tlsPins, ticket: new Uint8Array(32) }, done)),

@@ -13,7 +13,6 @@ import { connect as connectTcp, isIP, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { create } from "@bufbuild/protobuf";
 import { HelloProofSchema, PeerMessageSchema, type PeerMessage } from "../../src/core/wire/gen/spanner_pb.ts";
-import { split } from "./addresses.ts";
 import { pinOf } from "./certificate.ts";
 import type { IpRoute } from "./dial.ts";
 import { MessageReader, withHead } from "./length-prefix.ts";
@@ -37,11 +36,10 @@ export function bulkPipe(tls: Socket, tcp: Pick<Socket, "bytesRead">): Pipe {
  * once: before any further message is read, or with null if the connection is not open in time.
  */
 export function dialBulk(
-  { address, ip }: IpRoute,
+  { host, port, ip }: IpRoute,
   { tlsPins, ticket }: { readonly tlsPins: readonly (string | null)[]; readonly ticket: Uint8Array },
   done: (pipe: Pipe | null) => void,
 ): void {
-  const { host, port } = split(address);
   const socket = connectTcp({ host: ip, port, noDelay: true, keepAlive: true, keepAliveInitialDelay: probeAfterMs });
   const name = isIP(host) === 0 ? { servername: host } : {};
   // No authority counts here, and without the empty list Node would read all that it knows.

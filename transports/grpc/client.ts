@@ -3,8 +3,10 @@
  * take much of their start and their memory. It never connects a second time, and repeats no call.
  */
 import { connect as connectHttp2, type ClientHttp2Session } from "node:http2";
-import type { Socket } from "node:net";
+import { isIP, type Socket } from "node:net";
 import { connect as connectTls, createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
+import { handshakeHangs } from "../../src/adapters/os/connection-error.ts";
+import { WrongIdentity } from "../../src/adapters/os/dialer.ts";
 import { TransferTimer } from "../../src/adapters/os/transfer-timer.ts";
 import { msAtLeastRate } from "../../src/core/kernel/transfer.ts";
 import { ClientCall, type CallOptions } from "./client-call.ts";
@@ -16,24 +18,18 @@ interface PemTls {
 }
 
 export interface ClientOptions {
-  /** An IP address, or with `tunnel` any host. */
+  /** An open connection, from the dialer or through a proxy. */
+  readonly line: Socket;
+  /** The name or IP address by which the server is known. */
   readonly host: string;
   readonly port: number;
-  /** A connection through a proxy, to use instead of dialing. */
-  readonly tunnel?: Socket | undefined;
   /** Ends the attempt, or the connection that it has made. */
   readonly cancel?: AbortSignal | undefined;
-  /** The local address to call from; by default the system chooses. */
-  readonly from?: { readonly localAddress: string; readonly localPort?: number } | undefined;
-  /** The name for SNI; undefined when the server is named by address. */
-  readonly servername: string | undefined;
   /** The certificate and key that this side shows, as PEM or from `preparedTls`. */
   readonly tls: PemTls | { readonly secureContext: SecureContext };
   /** Judges the server's certificate, DER, before HTTP/2 begins. */
   readonly accepts: (certificate: Buffer) => boolean;
-  readonly connectMs: number;
-  /** A longer time that holds instead if the host has accepted the TCP connection within `connectMs`. */
-  readonly handshakeMs?: number | undefined;
+  readonly handshakeMs: number;
   /** Pings detect a server that vanished without closing the connection. */
   readonly ping: { readonly everyMs: number; readonly answerMs: number };
 }
@@ -51,6 +47,7 @@ const windowBytes = 1_048_576;
 const maxOutstandingPings = 256;
 /** A request up to this size needs no time of its own. */
 const smallBytes = 1_024;
+const closed = new Error("connection closed");
 
 /** Reads certificate and key ahead of any connection, which takes milliseconds. */
 export function preparedTls(tls: PemTls): ClientOptions["tls"] {
@@ -79,31 +76,28 @@ export class GrpcClient {
     this.#pingLater();
   }
 
-  /** Resolves once the server has spoken HTTP/2; a failed attempt leaves no socket behind. */
-  static connect(options: ClientOptions): Promise<GrpcClient | "unreachable" | "wrong-identity"> {
-    const { host, port, servername, tls, accepts, connectMs, handshakeMs = connectMs } = options;
-    return new Promise((resolve) => {
-      const name = servername === undefined ? {} : { servername };
-      const route = options.tunnel === undefined ? options.from : { socket: options.tunnel };
-      const socket = connectTls({ host, port, ...route, ...name, ...pinnedTls, ...groups, ...tls });
-      const fail = (why: "unreachable" | "wrong-identity"): void => {
+  /** Resolves once the server has spoken HTTP/2. A failure, which may be a `WrongIdentity`, closes the line. */
+  static connect(options: ClientOptions): Promise<GrpcClient> {
+    const { line, host, port, tls, accepts, handshakeMs } = options;
+    return new Promise((resolve, reject) => {
+      const name = isIP(host) === 0 ? { servername: host } : {};
+      const socket = connectTls({ socket: line, host, ...name, ...pinnedTls, ...groups, ...tls });
+      const fail = (error: Error): void => {
         clearTimeout(timer);
         socket.destroy();
-        resolve(why);
+        reject(error);
       };
-      const lost = (): void => fail("unreachable");
-      let timer = setTimeout(() => {
-        if (socket.connecting || handshakeMs <= connectMs) lost();
-        else timer = setTimeout(lost, handshakeMs - connectMs);
-      }, connectMs);
-      socket.on("error", lost).once("close", lost);
+      const lost = (): void => fail(closed);
+      const timer = setTimeout(() => fail(new Error(handshakeHangs)), handshakeMs);
+      socket.on("error", fail).once("close", lost);
       if (options.cancel?.aborted === true) return lost();
       options.cancel?.addEventListener("abort", lost, { once: true });
       socket.once("secureConnect", () => {
         // getPeerX509Certificate would parse the whole chain a second time.
         const certificate = (socket.getPeerCertificate() as { readonly raw?: Buffer } | null)?.raw;
-        if (certificate === undefined || !accepts(certificate)) return fail("wrong-identity");
-        if (socket.alpnProtocol !== "h2") return lost();
+        if (certificate === undefined || !accepts(certificate))
+          return fail(new WrongIdentity("it shows another TLS key than the pinned one"));
+        if (socket.alpnProtocol !== "h2") return fail(new Error("it does not speak HTTP/2"));
         const settings = { enablePush: false, initialWindowSize: windowBytes };
         const authority = { protocol: "https:", hostname: host.includes(":") ? `[${host}]` : host, port: String(port) };
         const session = connectHttp2(authority as URL, {

@@ -10,17 +10,26 @@
 import { X509Certificate, createHash } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import { request } from "node:https";
-import { isIP } from "node:net";
+import { isIP, type Socket } from "node:net";
 import { connect, type TLSSocket } from "node:tls";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
-import { isLinkLocal } from "../../src/adapters/yaml/ip-address.ts";
+import { serverAddresses } from "../../src/adapters/yaml/ip-address.ts";
 import { toMs, type Micros } from "../../src/core/kernel/time.ts";
 import { clampTimeout } from "../../src/core/kernel/transfer.ts";
 import type { JoinAddress } from "../../src/core/rooms/context.ts";
 import { frameBytesMax } from "../../src/core/wire/frame.ts";
-import { connectionErrorText } from "../../src/adapters/os/connection-error.ts";
+import { connectionErrorText, handshakeHangs } from "../../src/adapters/os/connection-error.ts";
 import { TransferTimer } from "../../src/adapters/os/transfer-timer.ts";
-import { connectByName } from "../../src/adapters/os/first-connection.ts";
+import {
+  WrongIdentity,
+  anyAddress,
+  dial,
+  joinAddress,
+  openTcp,
+  type DialFailed,
+} from "../../src/adapters/os/dialer.ts";
+import { hostOf, portOf } from "../../src/adapters/os/proxy-settings.ts";
+import { systemCode } from "../../src/adapters/os/refused.ts";
 
 /** The pin is the SHA-256 of the public key, hex; with null, any server is accepted. */
 export interface JoinCall extends JoinAddress {
@@ -28,29 +37,32 @@ export interface JoinCall extends JoinAddress {
   readonly timeout: Micros;
 }
 
-const handshakeHangs = "it takes the connection, then TLS hangs, as when large packets are lost: look at the MTU";
 const headerBytesMax = 16_384;
 
-/** Sends the frame and resolves with the outcome. The timeout is prolonged while the reply comes. Never rejects. */
+/**
+ * Sends the frame and resolves with the outcome. The timeout holds for the connection, for its handshake, and for the
+ * reply, whose bytes prolong it. Never rejects.
+ */
 export async function callJoinPort(call: JoinCall): Promise<CarrierOutcome> {
   const url = urlOf(call.url);
   if (url === undefined) return notSent("unreachable");
+  const timeoutMs = clampTimeout(toMs(call.timeout));
+  const dialed = await dial([joinAddress(hostOf(url), portOf(url))], {
+    filter: call.linkLocal ? anyAddress : { ...serverAddresses, perNameMax: Infinity },
+    connectMs: timeoutMs,
+    open: openTcp,
+    greet: (line, { host }) => secured(line, host, call.pin, timeoutMs),
+  }).catch(failureOf);
+  if ("ok" in dialed) return dialed;
   const deadline = new AbortController();
-  const timer = new TransferTimer(clampTimeout(toMs(call.timeout)), () => deadline.abort());
-  try {
-    const socket = await connected(url, call.linkLocal, deadline.signal);
-    if (typeof socket === "string") {
-      if (!deadline.signal.aborted) return { ...notSent("unreachable"), cause: socket };
-      return socket === handshakeHangs ? { ...notSent("late"), cause: socket } : notSent("late");
-    }
-    if (call.pin !== null && pinOf(socket) !== call.pin) {
-      socket.destroy();
-      return notSent("wrong-identity");
-    }
-    return await exchange(url, socket, call.frame, deadline.signal, timer);
-  } finally {
-    timer.stop();
-  }
+  const timer = new TransferTimer(timeoutMs, () => deadline.abort());
+  return exchange(url, dialed, call.frame, deadline.signal, timer).finally(() => timer.stop());
+}
+
+function failureOf({ cause, isWrongIdentity }: DialFailed): CarrierOutcome {
+  if (isWrongIdentity) return notSent("wrong-identity");
+  if (systemCode(cause) === "ETIMEDOUT") return notSent("late");
+  return { ...notSent(cause.message === handshakeHangs ? "late" : "unreachable"), cause: connectionErrorText(cause) };
 }
 
 function notSent(why: "late" | "unreachable" | "wrong-identity"): Extract<CarrierOutcome, { ok: false }> {
@@ -63,15 +75,9 @@ function urlOf(text: string): URL | undefined {
   return url?.protocol === "https:" && url.username === "" && url.password === "" ? url : undefined;
 }
 
-/** A connection after its TLS handshake, or why not. The name is looked up once, so the checked address is used. */
-async function connected(url: URL, allowsLinkLocal: boolean, deadline: AbortSignal): Promise<TLSSocket | string> {
-  const host = url.hostname.replace(/^\[|\]$/gu, "");
-  if (isIP(host) !== 0 && isLinkLocal(host) && !allowsLinkLocal) return "a link-local address";
-  const allows = (address: string): boolean => allowsLinkLocal || !isLinkLocal(address);
-  const port = Number(url.port === "" ? "443" : url.port);
-  const line = await connectByName(host, port, deadline, allows).catch(connectionErrorText);
-  if (typeof line === "string") return line;
-  return new Promise((resolve) => {
+/** Begins TLS, and checks the pin. A failure closes the line. */
+function secured(line: Socket, host: string, pin: string | null, timeoutMs: number): Promise<TLSSocket> {
+  return new Promise((resolve, reject) => {
     const socket = connect({
       host,
       socket: line,
@@ -79,16 +85,18 @@ async function connected(url: URL, allowsLinkLocal: boolean, deadline: AbortSign
       rejectUnauthorized: false,
       ...(isIP(host) === 0 ? { servername: host } : {}),
     });
-    const fail = (error: unknown): void => {
-      resolve(deadline.aborted ? handshakeHangs : connectionErrorText(error));
+    const fail = (error: Error): void => {
+      clearTimeout(timer);
+      reject(error);
       socket.destroy();
     };
-    deadline.addEventListener("abort", fail, { once: true });
+    const timer = setTimeout(() => fail(new Error(handshakeHangs)), timeoutMs);
     socket.on("error", fail);
-    socket.once("close", () => resolve("connection closed"));
+    socket.once("close", () => fail(new Error("connection closed")));
     socket.once("secureConnect", () => {
-      deadline.removeEventListener("abort", fail);
-      resolve(socket);
+      clearTimeout(timer);
+      if (pin === null || pinOf(socket) === pin) resolve(socket);
+      else fail(new WrongIdentity("it shows another TLS key than the pinned one"));
     });
   });
 }

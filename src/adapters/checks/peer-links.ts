@@ -61,7 +61,7 @@ export class PeerLinks {
   /** Called when several attempts in a row to connect have failed. */
   onTrouble(peer: string, why: string, nowMs: number): void {
     const link = this.#linkOf(peer, nowMs);
-    link.trouble = { why, isStalling: Object.values(hangs).some((text) => why.endsWith(text)) };
+    link.trouble = { why, isStalling: Object.values(hangs).some((text) => why.includes(text)) };
     link.stalls = 0;
   }
 

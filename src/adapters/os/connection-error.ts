@@ -3,7 +3,7 @@ import { systemCode } from "./refused.ts";
 
 const texts: ReadonlyMap<string, string> = new Map([
   ["ENOTFOUND", "host name not found"],
-  ["EAI_AGAIN", "host name not found: DNS does not answer"],
+  ["EAI_AGAIN", "host name not found: DNS fails or does not answer"],
   ["ECONNREFUSED", "connection refused: nothing listens on this port"],
   ["EHOSTUNREACH", "no route to this host"],
   ["ENETUNREACH", "no route to this network"],
@@ -11,6 +11,10 @@ const texts: ReadonlyMap<string, string> = new Map([
   ["ECONNRESET", "connection closed"],
   ["ERR_SSL_WRONG_VERSION_NUMBER", "this port does not speak TLS"],
 ]);
+
+/** For a connection that was taken, and on which nothing more happened. */
+export const handshakeHangs =
+  "it takes the connection, then TLS hangs, as when large packets are lost: look at the MTU";
 
 /** A few words without a full stop. */
 export function connectionErrorText(error: unknown): string {

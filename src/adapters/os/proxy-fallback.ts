@@ -6,7 +6,7 @@
 import { hostOf, proxyFor, type Settings } from "./proxy-settings.ts";
 
 type Route = "proxy" | "direct";
-export type Attempt<Made, Failure> = { readonly made: Made } | { readonly failure: Failure };
+type Attempt<Made, Failure> = { readonly made: Made } | { readonly failure: Failure };
 /** Each must close its connection when `lost` aborts, which never happens to the one that is used. */
 type Routes<Made, Failure> = Readonly<Record<Route, (lost: AbortSignal) => Promise<Attempt<Made, Failure>>>>;
 
@@ -61,6 +61,13 @@ export async function byEitherRoute<Made, Failure>(
   } finally {
     clearTimeout(timer);
   }
+}
+
+export function attemptOf<Made>(making: Promise<Made>): Promise<Attempt<Made, Error>> {
+  return making.then(
+    (made) => ({ made }),
+    (failure: Error) => ({ failure }),
+  );
 }
 
 function otherThan(route: Route): Route {

@@ -4,7 +4,7 @@ import { request, type IncomingMessage } from "node:http";
 import { isIP, type Socket } from "node:net";
 import { connect } from "node:tls";
 import { connectionErrorText } from "./connection-error.ts";
-import { connectByName } from "./first-connection.ts";
+import { anyAddress, connectByName } from "./dialer.ts";
 import { hostOf, optionalText, portOf } from "./proxy-settings.ts";
 import { systemCode } from "./refused.ts";
 
@@ -29,16 +29,20 @@ export function proxyName(proxy: URL): string {
   return `the proxy ${proxy.hostname}:${portOf(proxy)}`;
 }
 
-/** A connection to the host and port of `to`, which the caller has to close. Rejects with `ProxyFailed`. */
+/**
+ * A connection to the host and port of `to`, which the caller has to close. The proxy has `timeoutMs` to take the
+ * connection, and as long to open the tunnel. Rejects with `ProxyFailed`.
+ */
 export async function openTunnel(proxy: URL, to: URL, timeoutMs: number, cancel: AbortSignal): Promise<Socket> {
-  const late = AbortSignal.timeout(Math.ceil(timeoutMs));
-  const signal = AbortSignal.any([cancel, late]);
   const path = `${to.hostname}:${portOf(to)}`;
   const headers = { host: path, "user-agent": "vigo", ...basicHeader("proxy-authorization", proxy) };
   let line: Socket | undefined;
+  let late: AbortSignal | undefined;
   let cause: string;
   try {
-    line = await connectByName(hostOf(proxy), portOf(proxy), signal);
+    line = await connectByName(hostOf(proxy), portOf(proxy), { filter: anyAddress, connectMs: timeoutMs, cancel });
+    late = AbortSignal.timeout(Math.ceil(timeoutMs));
+    const signal = AbortSignal.any([cancel, late]);
     const socket = (await secured(proxy, line, signal)).on("error", () => undefined);
     const asked = request({ method: "CONNECT", path, headers, createConnection: () => socket });
     asked.on("error", () => undefined).end();
@@ -48,7 +52,7 @@ export async function openTunnel(proxy: URL, to: URL, timeoutMs: number, cancel:
   } catch (caught) {
     const why = systemCode(caught)?.startsWith("HPE_") === true ? "it speaks no HTTP" : connectionErrorText(caught);
     const what = line === undefined ? "cannot be reached" : `opens no tunnel to ${path}`;
-    cause = `${what} (${late.aborted || cancel.aborted ? "no answer in time" : why})`;
+    cause = `${what} (${late !== undefined && (late.aborted || cancel.aborted) ? "no answer in time" : why})`;
   }
   line?.destroy();
   throw new ProxyFailed(`${proxyName(proxy)} ${cause}`);

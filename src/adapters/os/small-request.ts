@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { request, type IncomingHttpHeaders, type IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import { connectionErrorText } from "./connection-error.ts";
-import { connectByName } from "./first-connection.ts";
+import { anyAddress, connectByName } from "./dialer.ts";
 import { proxyForBolt } from "./proxy-fallback.ts";
 import { hostOf, portOf, type Settings } from "./proxy-settings.ts";
 import { openTunnel, proxyUrl, secured } from "./proxy-tunnel.ts";
@@ -25,17 +25,19 @@ type SmallAnswer =
   /** There is no answer for now. The cause is a few words without a full stop, and `text` an error's body. */
   | { readonly failure: string; readonly text?: string };
 
+/** The time to connect, and then the time for the answer. */
 const timeoutMs = 8_000;
 const bytesMax = 512 * 1_024;
 
 export async function smallRequest(url: URL, { proxies, caPem, headers, body }: SmallRequest): Promise<SmallAnswer> {
-  const signal = AbortSignal.timeout(timeoutMs);
+  let signal: AbortSignal | undefined;
   const proxy = proxyForBolt(url, proxies);
   let line: Socket | undefined;
   try {
     line = await (proxy === null
-      ? connectByName(hostOf(url), portOf(url), signal)
-      : openTunnel(proxyUrl(proxy), url, timeoutMs, signal));
+      ? connectByName(hostOf(url), portOf(url), { filter: anyAddress, connectMs: timeoutMs })
+      : openTunnel(proxyUrl(proxy), url, timeoutMs, new AbortController().signal));
+    signal = AbortSignal.timeout(timeoutMs);
     const socket = (await secured(url, line, signal, caPem)).on("error", () => undefined);
     const sent = request({
       method: body === undefined ? "GET" : "POST",
@@ -48,7 +50,7 @@ export async function smallRequest(url: URL, { proxies, caPem, headers, body }: 
     const [response] = (await once(sent, "response")) as [IncomingMessage];
     return await answerOf(response);
   } catch (caught) {
-    return { failure: signal.aborted && line !== undefined ? "no answer in time" : connectionErrorText(caught) };
+    return { failure: signal?.aborted === true ? "no answer in time" : connectionErrorText(caught) };
   } finally {
     line?.destroy();
   }

@@ -49,3 +49,9 @@ export function isLinkLocal(address: string): boolean {
   const kind = isIP(plain);
   return kind !== 0 && linkLocal.check(plain, kind === 4 ? "ipv4" : "ipv6");
 }
+
+/** The dialer's filter for an address that another server has told of (T9). */
+export const serverAddresses = {
+  objection: (ip: string): string | null => (isLinkLocal(ip) ? "its address is link-local" : null),
+  perNameMax: 4,
+};

@@ -11,7 +11,8 @@ import { connect as connectTls, type TLSSocket } from "node:tls";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { transferLimits } from "../../core/kernel/transfer.ts";
 import { piecesOf, TransferTimer } from "../../adapters/os/transfer-timer.ts";
-import { connectByName } from "../../adapters/os/first-connection.ts";
+import { anyAddress, dial, joinAddress, openTcp, throwCause } from "../../adapters/os/dialer.ts";
+import { systemCode } from "../../adapters/os/refused.ts";
 import { connectionErrorText } from "../../adapters/os/connection-error.ts";
 import { fillPath, queryOf } from "./verb-address.ts";
 import { routes } from "./gen/routes.ts";
@@ -19,7 +20,7 @@ import { connectLocally, userHeader } from "./http/local-socket.ts";
 import type { AnswerJson, VerbAnswer, VerbInput, VerbName } from "./verbs.ts";
 import type { RefusedJson } from "./verbs/refusal.ts";
 import { signInPaths, type SignInAnswers, tokenEndHeader } from "./words.ts";
-import { byEitherRoute, proxyForBolt, type Attempt } from "../../adapters/os/proxy-fallback.ts";
+import { attemptOf, byEitherRoute, proxyForBolt } from "../../adapters/os/proxy-fallback.ts";
 import { environmentSettings, hostOf, portOf } from "../../adapters/os/proxy-settings.ts";
 import { machineAuthorities, openTunnel, ProxyFailed, proxyName, proxyUrl } from "../../adapters/os/proxy-tunnel.ts";
 
@@ -81,7 +82,7 @@ export class CertificateRefused extends ClientRefused {}
 /** The cause of a `CertificateRefused` on one route. */
 class Unverified extends Error {}
 
-/** Beside a proxy, a firewall often drops the direct route. This outlasts one DNS server that does not answer. */
+/** Beside a proxy, a firewall often drops the direct route. */
 const directDialMs = 8_000;
 /** The kernel takes so much at once, so the sending of it shows nothing of the line. */
 const smallBodyBytes = 65_536;
@@ -219,26 +220,23 @@ export class AdminClient {
     const url = new URL(target.server);
     const { timeoutMs } = this.#options;
     const written = proxyForBolt(url, environmentSettings);
-    const dial: Dial = (signal) => connectByName(hostOf(url), portOf(url), signal);
-    const by = (open: Dial, lost: AbortSignal): Promise<Attempt<TLSSocket, Error>> =>
-      trustedConnection(target, open, lost).then(
-        (made) => ({ made }),
-        (failure: Error) => ({ failure }),
-      );
-    if (written === null) {
-      const only = await by(dial, deadline);
-      if ("made" in only) return only.made;
-      throw unreachable(target.server, only.failure, deadline.aborted);
-    }
-    const tunnel: Dial = (signal) => openTunnel(proxyUrl(written), url, timeoutMs, signal);
-    const dialBriefly: Dial = (signal) => {
-      const late = new AbortController();
-      const timer = setTimeout(() => late.abort(), directDialMs);
-      return dial(AbortSignal.any([signal, late.signal])).finally(() => clearTimeout(timer));
-    };
+    const directly = (connectMs: number, cancel: AbortSignal): Promise<TLSSocket> =>
+      dial([joinAddress(hostOf(url), portOf(url))], {
+        filter: anyAddress,
+        connectMs,
+        cancel,
+        open: openTcp,
+        greet: (line) => trustedConnection(target, line, cancel),
+      }).catch(throwCause);
+    if (written === null)
+      return directly(Infinity, deadline).catch((failure: Error) => {
+        throw unreachable(target.server, failure, deadline.aborted);
+      });
+    const tunneled = async (cancel: AbortSignal): Promise<TLSSocket> =>
+      trustedConnection(target, await openTunnel(proxyUrl(written), url, timeoutMs, cancel), cancel);
     const attempt = await byEitherRoute(url, timeoutMs, {
-      proxy: (lost) => by(tunnel, AbortSignal.any([deadline, lost])),
-      direct: (lost) => by(dialBriefly, AbortSignal.any([deadline, lost])),
+      proxy: (lost) => attemptOf(tunneled(AbortSignal.any([deadline, lost]))),
+      direct: (lost) => attemptOf(directly(directDialMs, AbortSignal.any([deadline, lost]))),
     });
     if ("made" in attempt) return attempt.made;
     const { proxy, direct } = attempt.failure;
@@ -246,15 +244,12 @@ export class AdminClient {
   }
 }
 
-type Dial = (signal: AbortSignal) => Promise<Socket>;
-
-/** Dials, and checks the server's certificate. The connection ends when `signal` aborts. */
-async function trustedConnection({ trust, server }: TlsTarget, dial: Dial, signal: AbortSignal): Promise<TLSSocket> {
+/** Begins TLS, and checks the server's certificate. The connection ends when `signal` aborts. */
+function trustedConnection({ trust, server }: TlsTarget, line: Socket, signal: AbortSignal): Promise<TLSSocket> {
   const host = hostOf(new URL(server));
   const pem = "pin" in trust ? "" : "caPem" in trust ? trust.caPem : machineAuthorities();
   // A copy of tls/ca may hold an intermediate without its root.
   const ca = pem === "" ? {} : { ca: pem, allowPartialTrustChain: true };
-  const line = await dial(signal);
   return new Promise((resolve, reject) => {
     const isName = !/^[\d.]+$|:/u.test(host);
     const socket = connectTls({
@@ -373,8 +368,9 @@ function answerLost(server: string, isTimeout: boolean): ClientRefused {
 function unreachable(server: string, error: Error, isTimeout: boolean): ClientRefused {
   if (error instanceof ClientRefused) return error;
   if (isTimeout) {
-    const next = "ask again with a longer --timeout, or look at its log";
-    const message = "The server did not answer in time.";
+    const isOfDns = systemCode(error) === "EAI_AGAIN";
+    const next = `ask again with a longer --timeout, or look at ${isOfDns ? "/etc/resolv.conf" : "its log"}`;
+    const message = isOfDns ? "DNS did not answer in time." : "The server did not answer in time.";
     return new ClientRefused({ code: "TIMEOUT", message, value: server, next }, true);
   }
   const message = `Cannot reach the server (${connectionErrorText(error)}).`;

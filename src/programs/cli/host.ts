@@ -4,11 +4,12 @@
  */
 import { homedir, hostname } from "node:os";
 import { setTimeout } from "node:timers/promises";
-import { connectByName } from "../../adapters/os/first-connection.ts";
+import { dial, openTcp, type AddressFilter } from "../../adapters/os/dialer.ts";
 import { workingFolder } from "../../adapters/os/working-folder.ts";
 import type { AnswerJson, VerbInput, VerbName } from "../admin-api/verbs.ts";
 import { AdminClient, type OnTokenEnding, type Progress, type Target } from "../admin-api/client.ts";
 
+const connectMs = 2_000;
 const interrupted = new AbortController();
 
 /** The host for a normal run, made of this process. */
@@ -30,7 +31,16 @@ export const processHost: CliHost = {
     const client = new AdminClient({ ...target, timeoutMs, onTokenEnding });
     return (...asked) => client.ask(...asked);
   },
-  dial,
+  dial: (addresses, filter) =>
+    dial(addresses, {
+      filter,
+      connectMs,
+      open: openTcp,
+      greet: (socket, { address }) => {
+        socket.destroy();
+        return { open: address };
+      },
+    }).catch(({ message }: Error) => ({ failure: message })),
   confirm: async (message) => {
     // Imported on demand: most commands never ask.
     const { confirm, isCancel } = await import("@clack/prompts");
@@ -40,12 +50,6 @@ export const processHost: CliHost = {
   input: { [Symbol.asyncIterator]: () => process.stdin[Symbol.asyncIterator]() },
   pause,
 };
-
-async function dial(host: string, port: number, timeoutMs: number): Promise<boolean> {
-  const socket = await connectByName(host, port, AbortSignal.timeout(timeoutMs)).catch(() => null);
-  socket?.destroy();
-  return socket !== null;
-}
 
 /** The first pause installs a handler for Ctrl-C, so that an interrupted --watch ends cleanly. */
 function pause(ms: number): Promise<boolean> {
@@ -79,8 +83,11 @@ export interface CliHost {
   readonly hostname: string;
   readonly nowMs: () => number;
   readonly connect: (target: Target, timeoutMs: number, onTokenEnding?: OnTokenEnding) => Ask;
-  /** Whether a connection to the address succeeds. */
-  readonly dial: (host: string, port: number, timeoutMs: number) => Promise<boolean>;
+  /** Which of a server's addresses, each HOST:PORT, takes a connection, or why none does. */
+  readonly dial: (
+    addresses: readonly string[],
+    filter: AddressFilter,
+  ) => Promise<{ readonly open: string } | { readonly failure: string }>;
   readonly confirm: (question: string) => Promise<boolean>;
   /** Stdin; read with `boundedInput` alone. */
   readonly input: AsyncIterable<Uint8Array>;

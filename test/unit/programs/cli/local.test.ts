@@ -321,7 +321,7 @@ test("doctor finds a damaged file of tokens before the next start does", async (
 test("doctor names what fails and what to do: modes, peers, clocks, a server that is down", async () => {
   const { folder } = await serverFolder();
   execFileSync("chmod", ["644", join(folder, "data/secrets/admin.token")]);
-  const host: Partial<CliHost> = { workingFolder: folder, dial: async () => false };
+  const host: Partial<CliHost> = { workingFolder: folder, dial: async () => ({ failure: "refused" }) };
   const bolts = [boltReport({ skewMs: -60_000 })];
   const sick = await run("doctor", doctored({ bolts, multicastWorks: false }), host);
   expect(sick.code).toBe(1);
@@ -338,7 +338,7 @@ test("doctor tries each address of a peer, and warns of a server that has a shor
   const { folder } = await serverFolder();
   const addresses = { grpc: ["west-1.example.com:1530", "west-1:1530"], api: [] };
   const own = boltReport({ name: "east-1", marks: ["this bolt"], addresses: { grpc: ["east-1:1530"], api: [] } });
-  const dial = async (name: string): Promise<boolean> => name === "west-1";
+  const dial: CliHost["dial"] = async (all) => ({ open: all.at(-1) ?? "" });
   const { out } = await run("doctor", doctored({ bolts: [own, boltReport({ addresses })] }), {
     workingFolder: folder,
     dial,

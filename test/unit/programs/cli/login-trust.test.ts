@@ -62,6 +62,8 @@ test.each([
   writeFileSync(config, JSON.stringify({ server: { data_dir: folder }, sign_in: { people } }));
   writeFileSync(join(folder, "open"), "text", { mode: 0o644 });
   writeFileSync(join(folder, "secret"), "text", { mode: 0o600 });
-  const { out } = await run(`--config ${config} doctor --filter check=sign-in`, undefined, { dial: async () => false });
+  const { out } = await run(`--config ${config} doctor --filter check=sign-in`, undefined, {
+    dial: async () => ({ failure: "refused" }),
+  });
   expect(out).toContain(said);
 });

@@ -7,7 +7,8 @@ import { once } from "node:events";
 import { request as httpRequest, type ClientRequest, type IncomingMessage, type RequestOptions } from "node:http";
 import type { Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { connectByName } from "../../../../adapters/os/first-connection.ts";
+import { connectionErrorText } from "../../../../adapters/os/connection-error.ts";
+import { anyAddress, connectByName } from "../../../../adapters/os/dialer.ts";
 import { Refused, systemCode } from "../../../../adapters/os/refused.ts";
 import { rolledBackText, StillRunning } from "../commands/program-result.ts";
 import { hostOf, machineSettings, portOf, proxyFor } from "../../../../adapters/os/proxy-settings.ts";
@@ -171,8 +172,12 @@ async function get(url: URL, account: URL, signal: AbortSignal): Promise<Incomin
   return response;
 }
 
-function dial(to: URL, signal: AbortSignal): Promise<Socket> {
-  return unlessSilent(to, signal, (either) => connectByName(hostOf(to), portOf(to), either));
+function dial(to: URL, cancel: AbortSignal): Promise<Socket> {
+  return connectByName(hostOf(to), portOf(to), { filter: anyAddress, connectMs: silenceMs, cancel }).catch(
+    (caught: unknown) => {
+      throw new Error(`${to.host}: ${connectionErrorText(caught)}`);
+    },
+  );
 }
 
 async function unlessSilent(
