@@ -17,7 +17,7 @@ import { required } from "../../src/core/kernel/assert.ts";
 import { shellOf, type RootShell } from "./built-release.ts";
 import { missingLine, stepsOf, type GuideStep } from "./guide-page.ts";
 import { MachineDisk } from "./machine-disk.ts";
-import { Network } from "./namespaces.ts";
+import { Network, type Families } from "./namespaces.ts";
 import { waitTimeoutMs } from "./timeouts.ts";
 import { canRunSystemd, type SystemdMachine } from "./systemd-machine.ts";
 import { tempFolder } from "./temp-folder.ts";
@@ -40,6 +40,8 @@ export interface Reading {
   readonly on?: string;
   /** For each placeholder, where it stands in what was printed: the first group of the last match. */
   readonly fill?: Readonly<Record<string, RegExp>>;
+  /** Words of the page that are others on this site, such as the names of its machines. */
+  readonly words?: Readonly<Record<string, string>>;
 }
 
 export class GuideSite {
@@ -52,10 +54,10 @@ export class GuideSite {
   #printed = "";
 
   /** Each name stands for NAME.example.com. `release`: a folder with the packages. */
-  constructor(release: string, names: readonly string[]) {
+  constructor(release: string, names: readonly string[], families: Families = "ipv4") {
     this.#release = release;
     this.#names = names;
-    this.#network = new Network(names.length);
+    this.#network = new Network(names.length, families);
     const key = `${tempFolder()}/key`;
     execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
     this.#sshKey = readFileSync(key, "utf8");
@@ -106,8 +108,9 @@ export class GuideSite {
   }
 
   /** Rejects at the first step that fails, or does not print what the page shows. `page`: a path below docs. */
-  async follow(page: string, { part, on, fill = {} }: Reading = {}): Promise<void> {
-    const all = stepsOf(readFileSync(resolve("docs", page), "utf8"));
+  async follow(page: string, { part, on, fill = {}, words = {} }: Reading = {}): Promise<void> {
+    const text = readFileSync(resolve("docs", page), "utf8");
+    const all = stepsOf(text.replaceAll(/\b[a-z]+\b/gu, (word) => (Object.hasOwn(words, word) && words[word]) || word));
     const steps = all.filter(({ headings }) => part === undefined || headings.includes(part));
     if (steps.length === 0) throw new Error(`${page} has no commands under ${part}`);
     for (const step of steps) {

@@ -229,3 +229,14 @@ test("TR-15 T21 under a flood from made-up sources the newest are handed up, and
   expect(up.all[0]).toBe("1000");
   expect(between).toBeGreaterThanOrEqual(waitingMax / perTurn - 1);
 });
+
+test("a group in which nobody is heard is joined anew, and then hears as before", async () => {
+  const port = nextPort++;
+  let joins = 0;
+  const { seen } = newGroup(port, { watchMs: 5, quietMs: 100, onState: () => void joins++ });
+  await expect.poll(() => joins).toBeGreaterThan(2);
+  const other = newGroup(port);
+  const sending = setInterval(() => other.group.send(bytesOf("here")), 20);
+  onTestFinished(() => clearInterval(sending));
+  await seen.first((one) => "text" in one && one.text === "here", "a datagram");
+});

@@ -246,7 +246,7 @@ export class Agents {
     if (both !== undefined) this.#options.onDuplicate?.(envoy, both.map(plainAddress));
     if (older === undefined) return;
     this.#count("replaced");
-    this.#options.onReplaced?.(envoy, older.remote, remote);
+    this.#options.onReplaced?.(envoy, plainAddress(older.remote), plainAddress(remote));
     older.end(status.ABORTED, "another stream of this agent stays");
   }
 

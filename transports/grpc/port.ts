@@ -18,7 +18,7 @@ import {
   type ServiceDefinition,
   type UntypedServiceImplementation,
 } from "@grpc/grpc-js";
-import { ConnectionSlots, endsOf } from "../../src/adapters/os/connection-slots.ts";
+import { ConnectionSlots, callerAddress, endsOf } from "../../src/adapters/os/connection-slots.ts";
 import { backlogLimits } from "../../src/core/driver/work-queue.ts";
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
 import { bulkProtocol } from "./bulk-socket.ts";
@@ -198,6 +198,9 @@ export class GrpcPort {
     socket.on("error", () => socket.destroy());
     const alias = this.#aliases.size === 0 ? undefined : this.#aliases.get(endsOf(socket));
     if (alias !== undefined) Object.defineProperty(socket, "remotePort", { value: alias });
+    // grpc-js reads the caller from the socket, and has to name it as `remoteOf` does.
+    const caller = callerAddress(socket);
+    if (caller !== socket.remoteAddress) Object.defineProperty(socket, "remoteAddress", { value: caller });
     if (socket.alpnProtocol === bulkProtocol) return this.onBulk(socket, remoteOf(socket));
     const certificate = socket.getPeerX509Certificate();
     const envoy = certificate === undefined ? undefined : envoyOf(certificate);
@@ -225,7 +228,7 @@ function http2Side({ everyMs, answerMs }: typeof closePing, sweepMs: number): Ht
 }
 
 function remoteOf(socket: Socket, port = socket.remotePort ?? 0): string {
-  return `${socket.remoteAddress ?? ""}:${port}`;
+  return `${callerAddress(socket)}:${port}`;
 }
 
 /** Without tickets no session is resumed, so each connection proves its key anew. */

@@ -4,6 +4,7 @@
  * alive when its stream was replaced says so on its next stream (`wasReplaced`), which proves a second machine. Older
  * agents do not say so; they are recognized by two hosts taking the stream from each other in turn.
  */
+import { unmapped } from "../../src/adapters/os/connection-slots.ts";
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
 
 /** HOST:PORT of both streams. */
@@ -36,7 +37,7 @@ export function sourceOf(remote: string): string {
   return remote.slice(0, remote.lastIndexOf(":"));
 }
 
-/** HOST:PORT as people write it. A port that listens on all addresses sees IPv4 callers as mapped IPv6 addresses. */
+/** HOST:PORT as people write it, with an IPv6 address in brackets. */
 export function plainAddress(remote: string): string {
-  return remote.replace(/^::ffff:(?=\d+\.)/u, "").replace(/^([^[]*:.*)(:\d+)$/u, "[$1]$2");
+  return unmapped(remote).replace(/^([^[]*:.*)(:\d+)$/u, "[$1]$2");
 }

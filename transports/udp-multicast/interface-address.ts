@@ -9,6 +9,8 @@ export interface OwnAddress {
   readonly name: string;
   readonly address: string;
   readonly isLoopback: boolean;
+  /** The number of its interface. One that is made anew under the same name has another. */
+  readonly index?: number | undefined;
 }
 
 /** The current addresses; null when the system does not say, as when no descriptor is free to ask with. */
@@ -19,10 +21,16 @@ export function ownAddresses(): OwnAddress[] | null {
   } catch {
     return null;
   }
+  const numbers = interfaceNumbers();
   return Object.entries(interfaces).flatMap(([name, infos]) =>
     (infos ?? [])
       .filter(({ family }) => family === "IPv4")
-      .map(({ address, internal }) => ({ name, address, isLoopback: internal })),
+      .map(({ address, internal }) => ({
+        name,
+        address,
+        isLoopback: internal,
+        index: numbers.get(name.replace(/:.*/u, "")),
+      })),
   );
 }
 
@@ -54,6 +62,16 @@ export function hasInterface(wanted: string): boolean {
     return [...found].some(([, text]) => text === wanted);
   } catch {
     return false;
+  }
+}
+
+/** The numbers that Linux gives to the interfaces that are up, by their names; empty where the system does not say. */
+function interfaceNumbers(): ReadonlyMap<string, number> {
+  try {
+    const found = readFileSync("/proc/net/igmp", "utf8").matchAll(/^(\d+)\s+([^\s:]+)/gmu);
+    return new Map([...found].map(([, number, name = ""]) => [name, Number(number)]));
+  } catch {
+    return new Map();
   }
 }
 

@@ -139,12 +139,22 @@ function oldestSilent(source: Source | undefined): Connection | undefined {
   return undefined;
 }
 
+/** The address of a socket's caller, which is the same whether the port takes only IPv4 or IPv6 too. */
+export function callerAddress({ remoteAddress = "" }: Pick<Socket, "remoteAddress">): string {
+  return unmapped(remoteAddress);
+}
+
+/** A port on `[::]` sees the IPv4 caller 192.0.2.1 as ::ffff:192.0.2.1. */
+export function unmapped(address: string): string {
+  return address.replace(/^::ffff:(?=\d+\.)/u, "");
+}
+
 /**
  * The source that a socket's address counts toward: an IPv4 address, or the first 64 bits of an IPv6 address, because a
  * host can choose the other bits freely.
  */
 export function sourceOfAddress(address: string): string {
-  const plain = address.replace(/^::ffff:(?=\d+\.)/u, "");
+  const plain = unmapped(address);
   if (plain === "127.0.0.1" || plain === "::1") return localhost;
   if (!plain.includes(":")) return plain;
   const [head = [], tail = []] = plain.split("::").map((part) => (part === "" ? [] : part.split(":")));

@@ -8,7 +8,7 @@ import type { LiveSettings } from "../../core/protocol/membership.ts";
 import type { BoltConfig } from "../../core/rooms/context.ts";
 import type { ServerContext } from "./server-context.ts";
 import type { AdvertisedAddress } from "../../adapters/config/advertise.ts";
-import { listenText } from "../../adapters/config/listen.ts";
+import { isOnLoopback, listenText } from "../../adapters/config/listen.ts";
 
 /** The open ports: those of the config, or free ones chosen by the system. */
 export interface Ports {
@@ -77,11 +77,11 @@ export function webUrlOf(
 ): string {
   const { hostname, apiListen, webListen, advertise } = config;
   const isApart = webListen !== null && webListen !== "off";
-  const { host } = isApart ? webListen : apiListen;
-  const isLocal = host?.startsWith("127.") === true || host === "::1";
+  const listen = isApart ? webListen : apiListen;
+  const { host } = listen;
   // Browsers may resolve localhost to 127.0.0.1 alone, so other loopback addresses are written out.
   const local = host === "127.0.0.1" ? "localhost" : host;
-  const name = isLocal && local !== null && host !== hostname ? local : hostname;
+  const name = isOnLoopback(listen) && local !== null && host !== hostname ? local : hostname;
   const advertised = advertise.web ?? (isApart ? undefined : advertise.api);
   const port = isApart ? ports.web : ports.api;
   return `https://${reachedAt(advertised === undefined ? name : hostname, port, advertised)}`;

@@ -66,9 +66,10 @@ export async function openNet({ ctx, self, verifier, log, connectionsMax }: NetO
   let nameOf = (bolt: BoltId): string => bolt;
   let isClosing = false;
   const links = new PeerLinks();
+  const host = await hostOf(config.grpcListen, log);
   const group = openGroup(ctx, log, (bytes, source) => driver?.onDatagram({ bytes }, source));
   const opening = Peers.open({
-    host: hostOf(config.grpcListen),
+    host,
     port: config.grpcListen.port,
     connectionsMax,
     tls: serverTlsOf(tls),

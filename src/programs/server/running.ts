@@ -339,7 +339,7 @@ export class RunningServer {
     const server = signerOf(signatures, ctx.identity.key).id;
     this.#tokens = new AccessTokens({ dataDir: config.dataDir, server, adminToken, nowMs: () => this.wallMs() });
     const opening = openAdminServer({
-      host: hostOf(apiListen),
+      host: await hostOf(apiListen, log),
       port: apiListen.port,
       tls: { cert: tls.certPem, key: tls.keyPem },
       tokens: this.#tokens,
@@ -377,7 +377,7 @@ export class RunningServer {
       log.warn("there is no local socket, so vigocli uses the admin token", { why: String(caught) });
     });
     if (webListen === null || webListen === "off") return;
-    const at = { host: hostOf(webListen), port: webListen.port };
+    const at = { host: await hostOf(webListen, log), port: webListen.port };
     this.#webPort = await this.#admin.openPages(at).catch((caught: unknown) => {
       throw bindRefused(webListen, "web_listen", caught);
     });

@@ -12,7 +12,7 @@ server:
   # Keys, database and policy. Another folder must belong to the user vigosrv, and needs
   # RequiresMountsFor= below [Unit] and ReadWritePaths= below [Service] in: systemctl edit vigosrv
   data_dir: /srv/vigo
-  # For agents and other servers.
+  # For agents and other servers. ":PORT" is all IPv4 addresses, and "[::]:PORT" is all of IPv4 and IPv6.
   grpc_listen: ":1530"
   # For vigocli, browsers, metrics and /bootstrap.
   api_listen: ":8443"

@@ -21,6 +21,12 @@ other_server() {
   fi
 }
 
+# Only a new server takes IPv6. One that has run here before may have a firewall that covers only IPv4.
+write_config() {
+  install -m 0644 /usr/share/vigosrv/server.yaml "$config"
+  if [ ! -e "$data/secrets" ] && grep -qs . /proc/net/if_inet6; then sed -i 's/_listen: ":/_listen: "[::]:/' "$config"; fi
+}
+
 set_up() {
   mkdir -p /etc/vigo
   if why=$(other_server); then
@@ -29,7 +35,7 @@ set_up() {
     return
   fi
   # No conffile: dpkg would ask about the one that an earlier installation has left.
-  [ -e "$config" ] || install -m 0644 /usr/share/vigosrv/server.yaml "$config"
+  [ -e "$config" ] || write_config
   if [ ! -e "$data/secrets" ]; then
     install -d -m 0700 "$data"
     for folder in license stacks; do [ -e "$data/$folder" ] || mkdir -m 0700 "$data/$folder"; done

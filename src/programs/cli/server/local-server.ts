@@ -16,6 +16,8 @@ import { loadText, type StatusCheck } from "../../../adapters/os/files.ts";
 import { requireTrustedConfig } from "../../../adapters/os/trusted-config.ts";
 import { pinOf } from "../../../adapters/crypto/pin.ts";
 import { quoted } from "../../../core/kernel/text.ts";
+import { listenText } from "../../../adapters/config/listen.ts";
+import { ownIpv6Addresses } from "../../../adapters/os/own-ipv6.ts";
 import { Refused, systemCode } from "../../../adapters/os/refused.ts";
 import { firstWritable, writersOf } from "../../../adapters/os/writers.ts";
 import type { Target, TlsTarget } from "../../admin-api/client.ts";
@@ -63,8 +65,13 @@ export function isForLocalServer(options: LocalServerOptions, host: CliHost): bo
     const { config } = findLocal(options, host);
     if (!existsSync(config.tls.certFile)) return false;
     const own = localUrl(config);
-    const names = [config.hostname, ...(isLoopback(own) ? ["localhost"] : [])];
-    return [own, ...names.map((name) => `https://${name}:${config.apiListen.port}`)].includes(urls[0]);
+    const { host: listened, port } = config.apiListen;
+    const names = [
+      config.hostname,
+      ...(isLoopback(own) ? ["localhost"] : []),
+      ...(listened === "::" ? ["127.0.0.1"] : []),
+    ];
+    return [own, ...names.map((name) => `https://${listenText({ host: name, port })}`)].includes(urls[0]);
   } catch (caught) {
     if (caught instanceof Refused) return false;
     throw caught;
@@ -194,8 +201,8 @@ function localUrl({ apiListen: { host, port } }: ServerConfig): string {
       "server.api_listen lets the system choose the port, so vigocli cannot read the port from server.yaml.";
     throw new Refused({ code: "NO_LOCAL_SERVER", message, next: "vigocli --server https://127.0.0.1:PORT" });
   }
-  if (host === null || host === "0.0.0.0") return `https://127.0.0.1:${port}`;
-  if (host === "::") return `https://[::1]:${port}`;
+  if (host === "::" && ownIpv6Addresses().includes("::1")) return `https://[::1]:${port}`;
+  if (host === null || host === "0.0.0.0" || host === "::") return `https://127.0.0.1:${port}`;
   return `https://${host.includes(":") ? `[${host}]` : host}:${port}`;
 }
 

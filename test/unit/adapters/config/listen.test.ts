@@ -69,6 +69,7 @@ test("listeners collide on one port when an address is the same or all", () => {
   expect(collide(at(null, 1), at("127.0.0.1", 1))).toBe(true);
   expect(collide(at("127.0.0.1", 1), at("127.0.0.1", 1))).toBe(true);
   expect(collide(at("127.0.0.1", 1), at("127.0.0.2", 1))).toBe(false);
+  expect(collide(at("127.0.0.1", 1), at("::", 1))).toBe(true);
   expect(collide(at(null, 1), at(null, 2))).toBe(false);
   expect(collide(at(null, 0), at(null, 0))).toBe(false);
 });
