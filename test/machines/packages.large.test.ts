@@ -69,6 +69,31 @@ test.skipIf(!canRunSystemd)("packages install, and take an agent over", async ()
   expect(sh("systemctl list-timers --all --no-legend 'vigosrv*'; ls /var/backups/vigo")).toBe(backup);
 });
 
+test.skipIf(!canRunSystemd)("only a new server on a host with IPv6 gets [::], and it starts without IPv6", async () => {
+  const disk = new MachineDisk("3g");
+  execFileSync("sh", ["-c", 'cp "$0"/vigosrv_*.deb "$1"', release, disk.path("/srv")]);
+  const [{ namespace, address } = expect.fail()] = new Network(1, "both").machines;
+  const sh = shellOf(await disk.boot(namespace, "east.example.com"));
+  const listening = "ss -Hltn | awk '{print $4}' | sort | xargs";
+  const install = (): string => sh(`dpkg --force-depends -i /srv/*.deb >/dev/null 2>&1; ${listening}`);
+  const [ipv4, both] = ["0.0.0.0:1530 0.0.0.0:8443", "*:1530 *:8443"];
+  sh("rm -f /usr/sbin/policy-rc.d");
+  expect(install()).toBe(both);
+
+  // To the server this is as a kernel that was started with ipv6.disable=1.
+  const unit = "/etc/systemd/system/vigosrv.service.d";
+  sh(`mkdir ${unit}; printf '[Service]\\nRestrictAddressFamilies=~AF_INET6\\n' > ${unit}/ipv4.conf`);
+  expect(sh(`systemctl daemon-reload; systemctl restart vigosrv; ${listening}`)).toBe(ipv4);
+  sh(`curl -fsk --noproxy '*' https://${address}:8443/healthz; rm -r ${unit}`);
+
+  sh("dpkg --purge vigosrv");
+  expect(install(), "on the data of an earlier server").toBe(ipv4);
+  expect(install(), "an upgrade").toBe(ipv4);
+  sh("dpkg --purge vigosrv; rm -r /srv/vigo");
+  execFileSync("ip", ["netns", "exec", namespace, "sh", "-c", "echo 1 > /proc/sys/net/ipv6/conf/all/disable_ipv6"]);
+  expect(install(), "with IPv6 disabled").toBe(ipv4);
+});
+
 describe.skipIf(!canFollowGuides)("the guides", () => {
   test("a first server is restored, gets a standby, fails over, comes back and is replaced", longTest, async () => {
     const site = new GuideSite(release, ["alpha", "beta", "web1", "vault"]);
@@ -107,6 +132,38 @@ describe.skipIf(!canFollowGuides)("the guides", () => {
     for (const part of ["Before you begin", "A first staged publish", "After a halt"])
       await site.follow("policy/rollouts.md", { part, on: "east" });
     await site.follow("operating/moving-envoys.md", { part: "Empty a bolt for maintenance", on: "east" });
+  });
+
+  test("a spanner with a standby and two machines needs no IPv4", longTest, async () => {
+    const site = new GuideSite(release, ["east", "west", "north", "web1", "db1"], "ipv6");
+    for (const name of ["east", "west", "north"]) await site.setUpServer(name);
+    for (const name of ["web1", "db1"]) await site.setUp(name);
+    const [east, west, north] = [site.shellOf("east"), site.shellOf("west"), site.shellOf("north")];
+    const poll = (read: () => string) => expect.poll(read, { interval: 2_000 });
+    const spanner = "start/first-spanner.md";
+    for (const part of ["The first bolt", "Each further bolt"]) await site.follow(spanner, { part });
+    await site.follow(spanner, { part: "See that it worked", words: { multicast: "stream" } });
+    await site.follow(spanner, { part: "Each further bolt", words: { west: "north", db: "spare" } });
+    const words = { alpha: "east", beta: "north" };
+    const fill = { PIN: /sha256\/\/(\S+)'/gu, TEXT: /^(vigot1-\S+)/gmu };
+    for (const part of ["2. Make an enrollment token", "3. Install the agent", "4. Write a policy", "6. Publish it"])
+      await site.follow("start/first-hour.md", { part, fill, words });
+    site.shellOf("db1")(bootstrapLine(west, "db1.example.com"));
+    await poll(() => west("vigocli envoys list")).toMatch(/^db1\.example\.com +west +converged/mu);
+
+    // "Pairs in a spanner" needs only the settings.
+    east("echo 'peers: {standby: north, sync: one}' >> /etc/vigo/server.yaml; systemctl reload vigosrv");
+    north("echo 'peers: {standby_of: [east]}' >> /etc/vigo/server.yaml; systemctl reload vigosrv");
+    await poll(() => east("vigocli peer status")).toMatch(/copy: +complete.*1 of 1 know/su);
+    const troubles = "vigocli doctor --no-headers | grep -E '  (warning|failed)  ' | grep -v ^backup || true";
+    for (const sh of [east, west, north]) await poll(() => sh(troubles)).toBe("");
+    await site.follow("operating/standby.md", { part: "Rehearse it", words });
+    await site.switchOff("east");
+    await site.follow("incidents/dead-bolt.md", { part: "Fail over", words });
+    north(
+      "sed -i 's/is managed/is still managed/' /srv/vigo/stacks/configcrates/motd.vgo; vigocli config publish --yes || test $? = 3",
+    );
+    for (const name of ["web1", "db1"]) await poll(() => site.shellOf(name)("cat /etc/motd")).toContain("still");
   });
 
   test.skipIf(!hasCloudTools())(

@@ -34,7 +34,9 @@ const tls = z.strictObject({
 });
 
 const server = z.strictObject({
-  grpc_listen: listenAddress().prefault(":1530").describe("Agents (mTLS) and peer bolts."),
+  grpc_listen: listenAddress()
+    .prefault(":1530")
+    .describe("Agents (mTLS) and peer bolts. `:PORT` is IPv4, and `[::]:PORT` IPv6 too."),
   api_listen: listenAddress().prefault(":8443").describe("REST, pages, metrics, bootstrap and join, over TLS."),
   web_listen: z
     .union([z.literal("off"), listenAddress()])
