@@ -57,7 +57,9 @@ test("a bolt on [::] links to one that has only IPv4, and serves a machine that 
 test("an IPv4 caller of [::] is shown and trusted by its IPv4 address", async () => {
   const lan = new Lan();
   await lan.nameServer();
-  const [host, proxy, other] = [await lan.namedHost("east", "both"), lan.host("proxy"), lan.host("other")];
+  const host = await lan.namedHost("east", "both");
+  const proxy = lan.host("proxy");
+  const other = lan.host("other");
   const east = new HostServer(host, { server: { ...onBothFamilies, trusted_proxies: [proxy.address] } });
   await east.up();
   const secret = east.cli("auth", "token", "create", "alice", "--role", "viewer").trim();
@@ -70,7 +72,8 @@ test("an IPv4 caller of [::] is shown and trusted by its IPv4 address", async ()
   expect(shownAfter(other, "192.0.2.7")).toContain(`"${other.address}"`);
   expect(shownAfter(proxy)).toContain(`"${proxy.address}"`);
 
-  const [first, copy] = [new HostAgent(proxy), new HostAgent(other)];
+  const first = new HostAgent(proxy);
+  const copy = new HostAgent(other);
   expect((await copy.ask("enroll", "--token", east.token(), "--hostname", "wrong.example.net")).code).not.toBe(0);
   expect(JSON.stringify((await east.askStatus()).refusedEnrollments)).toContain(`"${other.address}`);
   await first.enroll(east);

@@ -6,8 +6,10 @@ import { foundSpanner } from "../support/namespace-site.ts";
 
 test("a server keeps its name while DNS is late, and takes a new one from a slow resolver", async () => {
   const lan = new Lan();
-  const [first, second] = [await lan.nameServer(), await lan.nameServer()];
-  const [host, web] = [lan.host("east"), lan.host("web")];
+  const first = await lan.nameServer();
+  const second = await lan.nameServer();
+  const host = lan.host("east");
+  const web = lan.host("web");
   host.resolveBy([first], "search example.com", "options timeout:1 attempts:1");
   await lan.record(host.fullName, host.address);
   const east = new HostServer(host);

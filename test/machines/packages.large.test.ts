@@ -76,7 +76,8 @@ test.skipIf(!canRunSystemd)("only a new server on a host with IPv6 gets [::], an
   const sh = shellOf(await disk.boot(namespace, "east.example.com"));
   const listening = "ss -Hltn | awk '{print $4}' | sort | xargs";
   const install = (): string => sh(`dpkg --force-depends -i /srv/*.deb >/dev/null 2>&1; ${listening}`);
-  const [ipv4, both] = ["0.0.0.0:1530 0.0.0.0:8443", "*:1530 *:8443"];
+  const ipv4 = "0.0.0.0:1530 0.0.0.0:8443";
+  const both = "*:1530 *:8443";
   sh("rm -f /usr/sbin/policy-rc.d");
   expect(install()).toBe(both);
 
@@ -138,7 +139,9 @@ describe.skipIf(!canFollowGuides)("the guides", () => {
     const site = new GuideSite(release, ["east", "west", "north", "web1", "db1"], "ipv6");
     for (const name of ["east", "west", "north"]) await site.setUpServer(name);
     for (const name of ["web1", "db1"]) await site.setUp(name);
-    const [east, west, north] = [site.shellOf("east"), site.shellOf("west"), site.shellOf("north")];
+    const east = site.shellOf("east");
+    const west = site.shellOf("west");
+    const north = site.shellOf("north");
     const poll = (read: () => string) => expect.poll(read, { interval: 2_000 });
     const spanner = "start/first-spanner.md";
     for (const part of ["The first bolt", "Each further bolt"]) await site.follow(spanner, { part });

@@ -38,7 +38,8 @@ export class Network {
   /** The Nth machine has 10.77.0.N, 2001:db8::N or both. */
   add(families: Families): NamespaceHost {
     const number = this.#machines.length + 1;
-    const [four, six] = [`10.77.0.${number}`, `2001:db8::${number}`];
+    const four = `10.77.0.${number}`;
+    const six = `2001:db8::${number}`;
     const addresses = { ipv4: [four], ipv6: [six], both: [four, six] }[families];
     const namespace = `${this.#tag}n${number - 1}`;
     const entrance = ["ip", "netns", "exec", namespace] as const;
