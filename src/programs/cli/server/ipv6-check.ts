@@ -6,13 +6,15 @@
 import { lookup, Resolver } from "node:dns/promises";
 import { SocketAddress } from "node:net";
 import type { AdvertisedAddress } from "../../../adapters/config/advertise.ts";
-import { isOnLoopback, listenText, type ListenAddress } from "../../../adapters/config/listen.ts";
+import { isOnLoopback, type ListenAddress } from "../../../adapters/config/listen.ts";
 import type { ServerConfig } from "../../../adapters/config/server-config.ts";
+import { joinAddress } from "../../../adapters/os/dialer.ts";
 import { addressesInHosts } from "../../../adapters/os/hosts-file.ts";
 import { ownIpv6Addresses } from "../../../adapters/os/own-ipv6.ts";
 import type { Finding } from "../../../adapters/status/finding.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
-import { isIpv4, isIpv6, isLinkLocal } from "../../../adapters/yaml/ip-address.ts";
+import { isIpv4, isIpv6, isLinkLocal, serverAddresses } from "../../../adapters/yaml/ip-address.ts";
+import type { CliHost } from "../host.ts";
 
 const askMs = 2_000;
 
@@ -24,24 +26,22 @@ interface Listener {
   readonly port: number;
 }
 
-/** One warning, or nothing. `isOpen` dials only addresses of this host. */
-export async function ipv6Findings(
-  config: ServerConfig,
-  status: StatusJson,
-  isOpen: (address: string, port: number) => Promise<boolean>,
-): Promise<Finding[]> {
+/** One warning, or nothing. Only addresses of this host are dialed. */
+export async function ipv6Findings(config: ServerConfig, status: StatusJson, host: CliHost): Promise<Finding[]> {
   const own = ownIpv6Addresses().filter((address) => address !== "::1" && !isLinkLocal(address));
   if (own.length === 0) return [];
   const closedOf = async (listener: Listener): Promise<(Listener & { address: string })[]> => {
     const named = await ipv6AddressesOf(listener.name);
-    for (const address of own.filter((one) => named.includes(one)))
-      if (!(await isOpen(address, listener.port))) return [{ ...listener, address }];
+    for (const address of own.filter((one) => named.includes(one))) {
+      const dialed = await host.dial([joinAddress(address, listener.port)], serverAddresses);
+      if (!("open" in dialed)) return [{ ...listener, address }];
+    }
     return [];
   };
   const closed = (await Promise.all(listenersOf(config, status).map(closedOf))).flat();
   const [first] = closed;
   if (first === undefined) return [];
-  const places = closed.map(({ address, port }) => listenText({ host: address, port })).join(", ");
+  const places = closed.map(({ address, port }) => joinAddress(address, port)).join(", ");
   const says = `${first.name} has an IPv6 address of this host, but the server takes no connections at ${places}`;
   const settings = closed
     .filter(({ listen }) => listen.host !== "::")
