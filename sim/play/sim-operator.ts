@@ -1,4 +1,5 @@
 /** The operator of a simulated scenario: sends requests to bolts, and records the answers for expectations. */
+import { claimTexts, isSameNames } from "../../src/core/roster/rest.ts";
 import type { EnrollmentSettings } from "../../src/core/agent/machine.ts";
 import type { SignedEnrollmentToken } from "../../src/core/fleet-model/statement.ts";
 import { toMs } from "../../src/core/kernel/time.ts";
@@ -219,9 +220,13 @@ function enrollAgain(run: ScenarioRun, envoy: SimEnvoy, settings: EnrollmentSett
   });
 }
 
-function changed({ config, installed }: SimProcess, change: SettingChange): BoltConfig {
-  if ("patterns" in change) return readableBy(installed.release, { ...config, ...change });
-  return { ...config, peers: { ...(config.peers ?? noPeers), ...change } };
+function changed(server: SimProcess, change: SettingChange): BoltConfig {
+  const { config, installed } = server;
+  if (!("patterns" in change)) return { ...config, peers: { ...(config.peers ?? noPeers), ...change } };
+  // As bolt/claim.json does, this tells of an edit after a restore, or one that a stopped member has not seen.
+  const isWatched = config.isClaimEdited === false || (server.bolt() === null && server.wasMember());
+  const isEdit = isWatched && !isSameNames(claimTexts(change), claimTexts(config));
+  return readableBy(installed.release, { ...config, ...change, ...(isEdit && { isClaimEdited: true }) });
 }
 
 /** Gives the process other settings, and passes them to its bolt. A dry run leaves the files as they are. */
@@ -235,6 +240,7 @@ function reconfigure(config: BoltConfig): AdminRequest {
   const settings = {
     patterns,
     takesRest: config.takesRest,
+    ...(config.isClaimEdited !== undefined && { isClaimEdited: config.isClaimEdited }),
     tier1Ms: toMs(tier1Us),
     tier2Ms: toMs(tier2Us),
     checkinMs: toMs(checkinUs),

@@ -62,6 +62,7 @@ test(
 
     // These are the steps of docs/operating/moving-envoys.md, for a running bolt.
     await fleet.start("successor");
+    await order(north, `spanner bolt drain east --yes --wait ${timeout}`);
     const { self, genesis } = await statusOf(east);
     const leave = commandIn(
       await order(successor, `spanner consent --genesis ${genesis} --leaver ${self}`),

@@ -14,6 +14,7 @@ import { managedFile, writeTrialStacks } from "../../src/programs/trial/trial-po
 import { waitTimeoutMs } from "../support/timeouts.ts";
 import { refusedStart } from "../support/refused-start.ts";
 import { cli, expectRefusalLine, vigocli } from "../support/run-program.ts";
+import { tempFolder } from "../support/temp-folder.ts";
 import { TrialAgent, metricOf, tokenOf } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 
@@ -119,6 +120,34 @@ test("a stopped member with a relative data_dir is refused the patterns of anoth
     vigocli(west, ["spanner", "prepare", "--spanner-id", "trial", "--patterns", patterns]);
   expect((await prepare("db*.east.example.com")).err).toMatch(/^PATTERN_OVERLAP.* of east /u);
   expect(await prepare("db*.example.org")).toMatchObject({ code: 0 });
+});
+
+test("GR-10 a restored bolt keeps the rest that it took after its backup, until prepare gives it up", async () => {
+  fleet = await TrialFleet.founded({ names: ["east", "west"], interval: "1s", multicast: "off" });
+  const east = fleet.server("east");
+  const west = fleet.server("west");
+  const backup = join(tempFolder(), "night.backup");
+  const passphrase = join(tempFolder(), "pass");
+  writeFileSync(passphrase, "a-long-passphrase", { mode: 0o600 });
+  const run = async (...words: string[]) => expect(await vigocli(west, words)).toMatchObject({ code: 0 });
+  const takesRest = async (server: TrialServer) =>
+    expectAnswer(await server.ask("status", {}), "status").status.bolts.some((bolt) => bolt.takesRest === true);
+  await run("backup", "create", backup, "--passphrase-file", passphrase);
+  await run("spanner", "prepare", "--spanner-id", "trial", "--take-rest");
+  await run("config", "reload");
+  await expect.poll(() => takesRest(east)).toBe(true);
+  await west.end();
+  await run("backup", "restore", backup, "--passphrase-file", passphrase, "--replace", "--yes");
+  await fleet.start("west");
+  await expect.poll(() => takesRest(west)).toBe(true);
+  await west.end();
+  await fleet.start("west");
+  await run("config", "reload");
+  expect(await takesRest(west)).toBe(true);
+  expect((await vigocli(west, ["doctor"])).out).toMatch(/^patterns +warning/mu);
+  await run("spanner", "prepare", "--spanner-id", "trial", "--no-take-rest");
+  await run("config", "reload");
+  expect(await takesRest(west)).toBe(false);
 });
 
 /** Which version each bolt serves, as this one hears. */

@@ -129,12 +129,13 @@ function namedInviteBars(request: Request<"invite-show" | "invite-revoke">, { li
   return { ...found, NOT_THE_MINTER: mint.origin !== server.id, TOKEN_SPENT: usesOf(list, mint.id).length > 0 };
 }
 
-/** Patterns that a bolt has already may stay, even in a conflict. A successor keeps those that it has inherited. */
-function claimBars({ patterns, takesRest }: Request<"reconfigure">["settings"], here: Sight): Bars {
+/** Patterns that a bolt has already may stay, even in a conflict. A successor or a restored bolt keeps those in force. */
+function claimBars({ patterns, takesRest, isClaimEdited }: Request<"reconfigure">["settings"], here: Sight): Bars {
   const { list, server } = here;
   const own = list.seats.get(server.id);
   const fresh = patterns.filter((pattern) => own?.claims.some((one) => one.pattern === pattern) !== true);
-  const isHeir = own !== undefined && list.rows.get(own.admittedBy)?.body.kind === "leave";
+  const mayKeep =
+    isClaimEdited === false || (own !== undefined && list.rows.get(own.admittedBy)?.body.kind === "leave");
   const isTaking = takesRest === true && own?.restSince === null;
   const isOverlap = overlaps(here, fresh, server.id) || (isTaking && activeRestClaims(here).length > 0);
   const isBesideOlder = here.status.bolts.some(
@@ -142,10 +143,10 @@ function claimBars({ patterns, takesRest }: Request<"reconfigure">["settings"], 
   );
   const isTooOld = isTaking && isBesideOlder;
   return {
-    BOLT_TOO_OLD: isTooOld && isHeir ? undefined : isTooOld,
+    BOLT_TOO_OLD: isTooOld && mayKeep ? undefined : isTooOld,
     CLAIM_INVALID:
       !patterns.every(isValidPattern) || (patterns.join().length > 14_000 ? undefined : patterns.length > 64),
-    PATTERN_OVERLAP: isOverlap && isHeir ? undefined : isOverlap,
+    PATTERN_OVERLAP: isOverlap && mayKeep ? undefined : isOverlap,
   };
 }
 

@@ -135,7 +135,9 @@ export function missingEffects(
       // A bolt can learn of its removal from a row that it does not store.
       const isFree =
         before.status.phase !== "member" ||
-        ((isHeir || status.phase === "removed") && answer.type === "reconfigured" && !answer.claimed);
+        ((isHeir || request.settings.isClaimEdited === false || status.phase === "removed") &&
+          answer.type === "reconfigured" &&
+          !answer.claimed);
       return lacks(isFree || (own !== undefined && hasClaimed(own, request.settings)), "a claim");
     }
     default:

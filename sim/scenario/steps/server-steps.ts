@@ -101,7 +101,9 @@ export const serverSteps = [
       const server = simulator.server(bolt);
       // The machine stays where it is.
       const { addresses } = server.config;
-      server.config = keepsConfig ? { ...server.config, license: kept.license } : { ...kept, addresses };
+      const config = keepsConfig ? { ...server.config, license: kept.license } : { ...kept, addresses };
+      const isRecorded = config.mode === "spanner" && (!keepsConfig || server.wasMember());
+      server.config = isRecorded ? { ...config, isClaimEdited: false } : config;
       simulator.cause({ at, fault: "old-image", bolt, image, notice: true });
       simulator.recordAnswer(id, "restored");
     },

@@ -21,6 +21,7 @@ export const warningSubjects = [
   "policy",
   "access-tokens",
   "unknown",
+  "runs",
 ] as const;
 
 export interface ChangeWarning {
@@ -40,6 +41,7 @@ export function previewWarnings(preview: ChangePreview): ChangeWarning[] {
     ...machineWarnings(preview),
     ...preview.strandedTokens.map((token) => strandedTokenWarning(token, preview)),
     ...preview.endingTokens.map((token) => endingTokenWarning(token, preview)),
+    ...runWarnings(preview),
     ...pinWarnings(preview),
     ...versionWarnings(preview),
     ...policyWarnings(preview),
@@ -158,13 +160,21 @@ function tokenText({ id, pattern }: PreviewedToken): string {
   return `the enrollment token ${shortId(id)} for ${isEphemeralPattern(pattern) ? `the group ${withoutTag(pattern)}` : pattern}`;
 }
 
-/** The new token lets in only as many machines as the old one has left. Those of a group make room for others. */
-function tokenRemedy({ id, pattern, count, used, newer }: PreviewedToken, where: string): string {
+/** The new token lets in only as many machines as the old one has left at any bolt. Those of a group make room for others. */
+function tokenRemedy({ id, pattern, count, left, newer }: PreviewedToken, where: string): string {
   if (newer !== null)
     return `see that your launch templates and scripts have the newer token ${shortId(newer.id)} of ${newer.boltName}`;
-  const isWhole = isEphemeralPattern(pattern) || used === 0;
-  const command = `${renewalCommand(id)}${isWhole ? "" : ` --count ${count - used}`}`;
+  const isWhole = isEphemeralPattern(pattern) || left === count;
+  const command = `${renewalCommand(id)}${isWhole ? "" : ` --count ${left}`}`;
   return `${where}run \`${command}\`, and put the new token into your launch templates and scripts`;
+}
+
+function runWarnings({ change, boltName, endingRuns: names }: ChangePreview): ChangeWarning[] {
+  const says = (named: string): string =>
+    `the runs of ${countText(names.length, "machine")} are kept only on ${boltName}, and end when ${goingText(change, boltName)}: ${named}`;
+  const drain = `\`vigocli spanner bolt drain ${boltName} --wait\``;
+  const next = `while ${boltName} runs beside another bolt, first run ${drain}, which moves the runs with their machines`;
+  return naming("runs", names, says, next);
 }
 
 function pinWarnings({ change, boltName, pins }: ChangePreview): ChangeWarning[] {

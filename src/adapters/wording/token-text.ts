@@ -7,6 +7,8 @@ interface Token {
   readonly pattern: string;
   readonly count: number;
   readonly used: number | null;
+  /** A server before 0.6.0 tells only the uses at all bolts together. */
+  readonly usesLeft?: number | null | undefined;
   readonly isRevoked: boolean;
   readonly cancelled?: string;
 }
@@ -15,12 +17,14 @@ export function tokenState({
   pattern,
   count,
   used,
+  usesLeft,
   isRevoked,
   cancelled,
 }: Token): "cancelled" | "revoked" | "used" | "open" {
   if (cancelled !== undefined) return "cancelled";
   if (isRevoked) return "revoked";
-  return isSpent({ pattern, count }, used ?? 0) ? "used" : "open";
+  const fewest = usesLeft === undefined ? (used ?? 0) : count - (usesLeft ?? count);
+  return isSpent({ pattern, count }, fewest) ? "used" : "open";
 }
 
 /** The bolts in `missing` did not answer, and may have counted further uses. */
@@ -32,7 +36,7 @@ export function usesText({ used }: Token, missing: readonly string[]): string {
 export function usedNotes(tokens: readonly Token[]): string[] {
   const note =
     "A token marked as used has reached its --count limit. " +
-    "Each bolt counts its own enrollments, so another bolt may still accept the token. To prevent that, run vigocli envoys token revoke ID";
+    "Each bolt counts its own enrollments, so a bolt that gets its hostnames may still accept the token. To prevent that, run vigocli envoys token revoke ID";
   return tokens.some((token) => tokenState(token) === "used") ? [note] : [];
 }
 

@@ -4,7 +4,7 @@
  * PA-6.
  */
 import { intersects } from "./alphabet.ts";
-import type { Pattern } from "./glob.ts";
+import { parsePattern, type Pattern } from "./glob.ts";
 import type { Hostname } from "./hostname.ts";
 import type { Step } from "./steps.ts";
 import { shortestHostname } from "./witness.ts";
@@ -13,6 +13,15 @@ import { shortestHostname } from "./witness.ts";
 export function overlap(a: Pattern, b: Pattern): Hostname | undefined {
   if (!shareText(a, b)) return undefined;
   return a.text < b.text ? shortestHostname(a.steps, b.steps) : shortestHostname(b.steps, a.steps);
+}
+
+/** The shortest hostname of a pattern, and others that a narrower pattern is unlikely to match too. */
+export function examplesOf(text: string): Hostname[] {
+  const pattern = parsePattern(text);
+  return ["*", "*zq*", "*907*"].flatMap((other) => {
+    const parsed = parsePattern(other);
+    return pattern.ok && parsed.ok ? (overlap(pattern.value, parsed.value) ?? []) : [];
+  });
 }
 
 /**

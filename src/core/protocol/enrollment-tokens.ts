@@ -80,6 +80,8 @@ export interface EnrollmentTokenList {
 /** A token with the number of its enrollments at all bolts that answered; null beyond the newest 1,500 tokens. */
 export interface UsedEnrollmentToken extends EnrollmentTokenReport {
   readonly used: number | null;
+  /** The most machines that it still lets in at one bolt; null where `used` is. */
+  readonly usesLeft: number | null;
 }
 
 /** An envoy that enrolled at a bolt, or was handed over to it, and has not checked in there. */

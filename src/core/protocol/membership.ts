@@ -5,6 +5,7 @@
  * gets. `mint` is the id of the invite's MINT row. Fields named `bolt` or `invite` that are plain strings hold what the
  * operator typed. In the answer to a dry run, the ids of rows that were not written are null.
  */
+import type { ConfiguredClaim } from "../roster/rest.ts";
 import type { BoltId, RowId } from "../kernel/id.ts";
 import type { Secret } from "../kernel/verified.ts";
 import type { PeerSettings, Promote, Promoted } from "./pair.ts";
@@ -25,10 +26,7 @@ export interface Bundle {
 }
 
 /** Settings an operator may change while the server runs. */
-export interface LiveSettings {
-  readonly patterns: readonly string[];
-  /** No unless given. */
-  readonly takesRest?: boolean | undefined;
+export interface LiveSettings extends ConfiguredClaim {
   readonly tier1Ms: number;
   readonly tier2Ms: number;
   /** The interval between check-ins of an agent. */

@@ -43,10 +43,11 @@ export interface PreviewRequest {
 /** A token that lets machines in. It ends with its `holder`, which is its maker or the standby that has inherited it. */
 export interface UsableToken extends Omit<TokenNote, "issuer" | "asOfMs" | "heir" | "spent"> {
   readonly holder: BoltId;
-  readonly used: number;
+  /** The most machines that it still lets in at one bolt. */
+  readonly left: number;
 }
 
-export interface PreviewedToken extends Pick<UsableToken, "id" | "pattern" | "count" | "used"> {
+export interface PreviewedToken extends Pick<UsableToken, "id" | "pattern" | "count" | "left"> {
   /** The names of the bolts whose addresses it has; empty if that is not known. */
   readonly boltNames: readonly string[];
   /** A newer token for the same hostnames, which the change does not harm. Only the operator knows which is in use. */
@@ -75,6 +76,8 @@ export interface ChangePreview {
   /** The tokens that name no remaining bolt. For `none`, also the lasting ones that name only one of several. */
   readonly strandedTokens: readonly PreviewedToken[];
   readonly endingTokens: readonly PreviewedToken[];
+  /** The hostnames of the machines whose runs only the bolt that goes has, sorted. */
+  readonly endingRuns: readonly string[];
   /** The pinned hostnames whose pins end. */
   readonly pins: readonly string[];
   /** The numbers of the kept versions that end. */

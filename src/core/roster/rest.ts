@@ -4,6 +4,7 @@
  * they give the patterns up or leave.
  */
 import { required } from "../kernel/assert.ts";
+import { sameTexts } from "../kernel/collections.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import { parsePattern, type Pattern } from "../pattern/glob.ts";
 import type { Member } from "./view.ts";
@@ -25,6 +26,12 @@ export interface ClaimedNames {
   readonly takesRest?: boolean | undefined;
 }
 
+/** What server.yaml asks for. */
+export interface ConfiguredClaim extends ClaimedNames {
+  /** Whether it was edited since a succession or a restore (GR-10). Left out if the host has recorded neither. */
+  readonly isClaimEdited?: boolean | undefined;
+}
+
 export function claimOf({ patterns, rest }: Member): ClaimedNames & { readonly takesRest: boolean } {
   return { patterns: patterns.map(({ pattern }) => pattern), takesRest: rest !== null };
 }
@@ -32,6 +39,11 @@ export function claimOf({ patterns, rest }: Member): ClaimedNames & { readonly t
 /** The patterns, followed by the text of the rest if it is taken. */
 export function claimTexts({ patterns, takesRest }: ClaimedNames): readonly string[] {
   return takesRest === true ? [...patterns, restPattern.text] : patterns;
+}
+
+/** Whether two `claimTexts` give the same hostnames, in whatever order. */
+export function isSameNames(a: readonly string[], b: readonly string[]): boolean {
+  return sameTexts(a.toSorted(), b.toSorted());
 }
 
 /** The reverse of `claimTexts`. */

@@ -55,6 +55,7 @@ export function monitorOf(
 export function isUseless(bolt: Bolt, monitor: Monitor): boolean {
   const status = bolt.view(monotonicUs());
   if (
+    monitor.keepsClaim() ||
     monitor.overlap(status) === null ||
     status.bolts.some((one) => one.id === status.self && claimTexts(one).length > 0)
   )

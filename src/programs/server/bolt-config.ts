@@ -1,5 +1,6 @@
 /** Derives the core's configuration and the server's public addresses from server.yaml, TLS and the license. */
 import { X509Certificate } from "node:crypto";
+import { isClaimEdited } from "../../adapters/config/claim-record.ts";
 import type { ServerConfig } from "../../adapters/config/server-config.ts";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
 import { toMs } from "../../core/kernel/time.ts";
@@ -26,6 +27,7 @@ export function boltConfigOf(ctx: ServerContext, ports: Ports): BoltConfig {
     name: config.name,
     patterns: config.patterns,
     takesRest: config.takesRest,
+    isClaimEdited: isClaimEdited(config.dataDir, config),
     addresses: addressesOf(config, ports),
     tier1Us: config.tier1Us,
     checkinUs: config.checkinUs,

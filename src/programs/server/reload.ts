@@ -2,13 +2,14 @@
  * A reload (SIGHUP) reads server.yaml, TLS and licenses again. Settings that need a restart are only logged; a file
  * with a problem changes nothing (SV-5).
  */
+import { isClaimEdited } from "../../adapters/config/claim-record.ts";
 import { keysNeedingRestart } from "../../adapters/config/reload.ts";
 import type { ServerConfig } from "../../adapters/config/server-config.ts";
 import type { SignatureScheme } from "../../core/driver/keys.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { JournalOrder } from "../../core/protocol/journal.ts";
 import type { LicenseInForce } from "../../core/rooms/license/license-checks.ts";
-import { claimTexts, claimedNamesOf } from "../../core/roster/rest.ts";
+import { claimTexts, claimedNamesOf, type ConfiguredClaim } from "../../core/roster/rest.ts";
 import type { InstalledLicenses } from "../../adapters/license/license-files.ts";
 import type { Log, Loggers } from "../../adapters/os/log.ts";
 import { Refused } from "../../adapters/os/refused.ts";
@@ -86,7 +87,8 @@ export async function reload(
     const { inForce, isAwaited } = installed(options, tls);
     if (!inForce.ok) throw new Refused(inForce.refusal);
     hasReachedBolt = true;
-    await reconfigure(options, config, tls, inForce.value, reloadOrder);
+    const edited = { ...config, isClaimEdited: isClaimEdited(ctx.config.dataDir, config) };
+    await reconfigure(options, edited, tls, inForce.value, reloadOrder);
     // The certificate changes last, because peers and agents learn its pin from the accepted settings.
     running.setTls(tls);
     log.info("reloaded");
@@ -148,7 +150,7 @@ export async function followLicense(options: ReloadOptions, active: ActiveSettin
     // A renewal by `spanner prepare` has the id of the license before it.
     if (id === license.id && inForce.value.expiresMs === license.expiresMs) return unchanged;
     const names = claimedNamesOf(options.monitor.standingPatterns() ?? claimTexts(config));
-    await reconfigure(options, { ...config, ...names }, tls, inForce.value);
+    await reconfigure(options, { ...config, ...names, isClaimEdited: false }, tls, inForce.value);
     log.info(hasExpired ? "the license has ended, and another one is in force" : "another license is in force", { id });
     recordEvent(options.running, "license-switched", id ?? "the free tier");
     const switchedMs = hasExpired ? nowMs : null;
@@ -159,12 +161,13 @@ export async function followLicense(options: ReloadOptions, active: ActiveSettin
 /** Throws the bolt's refusal. */
 async function reconfigure(
   { running }: ReloadOptions,
-  config: ServerConfig,
+  config: ServerConfig & ConfiguredClaim,
   tls: TlsMaterial,
   { license }: LicenseInForce,
   order?: JournalOrder,
 ): Promise<void> {
-  const settings = liveSettingsOf(config, tls, license?.file ?? new Uint8Array(0));
+  const live = liveSettingsOf(config, tls, license?.file ?? new Uint8Array(0));
+  const settings = { ...live, isClaimEdited: config.isClaimEdited };
   const answer = await running.ask("SIGHUP", { type: "reconfigure", settings, dryRun: false }, order);
   if (answer.type === "refused") throw new Refused(answer.refusal);
 }

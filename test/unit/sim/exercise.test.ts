@@ -58,7 +58,7 @@ const previewing =
     };
   };
 
-const token = { id: "ab".repeat(32), pattern: "db*", count: 2, used: 0, boltNames: ["b1"], newer: null };
+const token = { id: "ab".repeat(32), pattern: "db*", count: 2, left: 2, boltNames: ["b1"], newer: null };
 
 test("a spanner gets through the exercise with a bolt and a machine off, and a push is judged after moves", () => {
   const { violations, run } = playLines([

@@ -3,7 +3,8 @@
  *
  * A CLAIM lists this bolt's patterns. It is written at a start or reload if those in server.yaml have changed.
  * Only new patterns are checked for overlap: those already in the roster stay, even if they are contested. A REST
- * is written along with it, if the bolt takes the rest or gives it up.
+ * is written along with it, if the bolt takes the rest or gives it up. After a succession or a restore, the claim in the
+ * roster stays until the one in server.yaml is edited (GR-10).
  *
  * A PIN gives one hostname to a bolt, or back to the patterns; the last one counts (VI-22). The limit on pins is
  * checked by the author of a new one, not by the bolts that receive it.
@@ -16,7 +17,14 @@ import { parseHostname, type Hostname } from "../../pattern/hostname.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import type { LiveSettings } from "../../protocol/membership.ts";
 import { findBolt, ownName } from "../../roster/names.ts";
-import { claimOf, claimTexts, restRefusal, restVersion, type ClaimedNames } from "../../roster/rest.ts";
+import {
+  claimOf,
+  claimTexts,
+  restRefusal,
+  restVersion,
+  type ClaimedNames,
+  type ConfiguredClaim,
+} from "../../roster/rest.ts";
 import { pinLimit, type Claim, type Pin, type Rest, type SignedRow } from "../../roster/row.ts";
 import type { CallId, World } from "../context.ts";
 import { isOldBolt } from "../old-bolts.ts";
@@ -34,7 +42,7 @@ export function claimConfigured(room: MembershipRoom, ctx: MembershipContext): v
   const { patterns, takesRest } = world.config;
   const wanted = { patterns, takesRest };
   if (!claimsPatterns(world) || isSameClaim(wanted, ownClaim(world))) return;
-  if (hasInheritedPatterns(world)) {
+  if (keepsClaim(world.config, world)) {
     const detail = `${claimTexts(ownClaim(world)).join(" ")}, although server.yaml says ${claimTexts(wanted).join(" ")}`;
     return ctx.note({ what: "patterns-inherited", detail });
   }
@@ -82,17 +90,14 @@ function isClaimPending({ logWriter }: MembershipState): boolean {
 }
 
 function needsClaim(settings: LiveSettings, world: World): boolean {
-  return !isSameClaim(settings, ownClaim(world)) && !keepsInherited(settings, world);
+  return !isSameClaim(settings, ownClaim(world)) && !keepsClaim(settings, world);
 }
 
 function isSameClaim(a: ClaimedNames, b: ClaimedNames): boolean {
   return sameTexts(claimTexts(a), claimTexts(b));
 }
 
-/**
- * Whether this bolt took the place of one that left, and has written no CLAIM since. It then serves the patterns of the
- * bolt that left, whatever server.yaml says.
- */
+/** Whether this bolt took the place of one that left, and has written no CLAIM since. */
 export function hasInheritedPatterns({ self, roster }: Pick<World, "self" | "roster">): boolean {
   const key = required(self, "a member has no key");
   const admitted = required(roster.view().byId.get(key), "a member is missing from its own view").admittedBy;
@@ -100,9 +105,10 @@ export function hasInheritedPatterns({ self, roster }: Pick<World, "self" | "ros
   return !roster.ofAuthor(key).some(({ message }) => message.body.kind === "claim");
 }
 
-/** Whether the reload keeps inherited patterns, because it does not change the patterns in server.yaml. */
-function keepsInherited(settings: LiveSettings, world: World): boolean {
-  return isSameClaim(settings, world.config) && hasInheritedPatterns(world);
+/** Whether the claim in the roster stays. Until its host has recorded the succession, a successor compares by itself. */
+export function keepsClaim(configured: ConfiguredClaim, world: World): boolean {
+  if (configured.isClaimEdited !== undefined) return !configured.isClaimEdited;
+  return isSameClaim(configured, world.config) && hasInheritedPatterns(world);
 }
 
 function ownClaim(world: World): ReturnType<typeof claimOf> {

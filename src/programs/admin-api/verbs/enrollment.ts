@@ -122,6 +122,11 @@ export const enrollmentVerbs = {
       vouchers: z.array(
         voucherSchema.extend({
           used: z.number().nullable(),
+          usesLeft: z
+            .number()
+            .nullable()
+            .exactOptional()
+            .describe("The most machines that it still lets in at one bolt. Left out by a server before 0.6.0."),
           madeMs: z.number(),
           isRevoked: z.boolean(),
           createdBy,

@@ -8,6 +8,7 @@ import { damaged } from "../../../adapters/backup/frames.ts";
 import { leaveRestoreNotice } from "../../../adapters/backup/restore-notice.ts";
 import { isRestoring, namesInUse, nextAside, requireMovable, swapIn } from "../../../adapters/backup/swap.ts";
 import { checkUnpacked, unpack, type Checked } from "../../../adapters/backup/unpack.ts";
+import { recordUnedited } from "../../../adapters/config/claim-record.ts";
 import { loadMemberMarker } from "../../../adapters/config/member-marker.ts";
 import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
 import { pinOf } from "../../../adapters/crypto/pin.ts";
@@ -100,6 +101,10 @@ export async function restoreBackup(session: Session, file: string, options: Res
       if (isReplacing) warnOfOtherServer(session, dataDir, unpacked.json);
       if (isReplacing) await session.confirm(question, options.dryRun, "This replaces the server of this machine");
       leaveRestoreNotice(folder, `the backup of ${wallText(backup.manifest.createdMs)}`, session.host.nowMs());
+      // Without peers, a kept server.yaml is all that is left of a later claim.
+      const { config } = destination;
+      if (config.mode === "spanner" && !(found.isAlone && options.keepConfig) && loadMemberMarker(folder) !== null)
+        recordUnedited(folder, config);
       finish(session, unpacked, destination, found.isAlone ? found.back : null, options.dryRun);
     });
     if (!options.dryRun) session.note(nextStep(backup.manifest, destination));

@@ -148,7 +148,7 @@ const tokenColumns = (missing: readonly string[]): readonly Column<Token>[] => [
     name: "STATE",
     of: tokenState,
     tone: (token) => (tokenState(token) === "open" ? "good" : "quiet"),
-    released: { name: "STATE", of: (token) => tokenState({ ...token, used: null }) },
+    released: { name: "STATE", of: (token) => tokenState({ ...token, used: null, usesLeft: null }) },
   },
   { name: "HOSTNAMES", of: ({ pattern }) => pattern },
   { name: "COUNT", of: ({ count }) => String(count), sortKey: ({ count }) => count },

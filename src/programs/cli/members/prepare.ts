@@ -6,6 +6,8 @@
 import { realpathSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Command } from "commander";
+import { backupNotice } from "../../../adapters/backup/restore-notice.ts";
+import { isClaimEdited, recordUnedited } from "../../../adapters/config/claim-record.ts";
 import { findServerConfig } from "../../../adapters/config/find-config.ts";
 import { claimsOf, loadLastSeen, overlapsOf } from "../../../adapters/config/last-seen.ts";
 import { readServerConfig, type ServerConfig } from "../../../adapters/config/server-config.ts";
@@ -21,10 +23,9 @@ import type { StatusJson } from "../../../adapters/status/status-json.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { warningText, type Problem } from "../../../adapters/yaml/problem.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
-import { sameTexts } from "../../../core/kernel/collections.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import type { License } from "../../../core/rooms/license/terms.ts";
-import { claimTexts, restPattern, type ClaimedNames } from "../../../core/roster/rest.ts";
+import { claimTexts, claimedNamesOf, isSameNames, restPattern, type ClaimedNames } from "../../../core/roster/rest.ts";
 import { attachMutation, showOutcome, withExample, type DryRunFields, type MutationOptions } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { localFingerprint, readLicenses } from "../server/license-commands.ts";
@@ -78,11 +79,14 @@ export function addPrepare(spanner: Command, host: CliHost): void {
 
 async function prepare(session: Session, options: PrepareOptions): Promise<void> {
   const config = localConfig(session.options, session.host);
-  const settings = withoutCatchAll(options, config);
-  const { file, text, isChanged, bolt, mistakes } = changedFile(session, config, settings);
-  const { spannerId, patterns, takesRest } = bolt;
   const running = await runningStatus(session, config);
   const membership = await membershipOf(running, config);
+  const inForce = membership?.claim ?? null;
+  const isEdited = isClaimEdited(config.dataDir, config) ?? (membership?.hasInherited === true ? false : undefined);
+  const kept = isEdited === false && inForce !== null ? claimedNamesOf(inForce) : null;
+  const settings = withoutCatchAll(options, kept ?? config);
+  const { file, text, isChanged, bolt, mistakes } = changedFile(session, config, startingFrom(kept, settings, config));
+  const { spannerId, patterns, takesRest } = bolt;
   const own = membership?.spannerId ?? null;
   requireNoOtherSpanner(own, spannerId);
   const name = membership?.name ?? bolt.name;
@@ -96,6 +100,9 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
     const status = statSync(file);
     saveFile(file, Buffer.from(text), status.mode & 0o777, status);
   }
+  // To give up what was inherited may leave server.yaml as it is, so the record has to tell of the edit.
+  if (!options.dryRun && isEdited !== undefined && inForce !== null)
+    recordUnedited(config.dataDir, isSameNames(claimTexts(bolt), inForce) ? bolt : null);
   const expires = wallText(expiresMs);
   const changed = isChanged || issued !== null;
   const patternsInForce = own !== null && hasPatterns(running, bolt);
@@ -126,6 +133,7 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
   });
   for (const mistake of mistakes) session.note(`Warning: ${warningText(mistake)}`);
   noteConflicts(session, conflicts);
+  if (kept !== null) noteOutdatedClaim(session, options, running, config);
   if (name !== bolt.name)
     session.note(`Warning: a member keeps its name, so this bolt stays "${name}", not "${bolt.name}".`);
   preview?.show();
@@ -145,14 +153,39 @@ async function prepare(session: Session, options: PrepareOptions): Promise<void>
 }
 
 /** The pattern `*` would leave no rest. */
-function withoutCatchAll(options: PrepareOptions, { patterns }: ServerConfig): PrepareOptions {
+function withoutCatchAll(options: PrepareOptions, { patterns }: ClaimedNames): PrepareOptions {
   if (options.takeRest !== true || options.patterns !== undefined || !patterns.includes("*")) return options;
   return { ...options, patterns: patterns.filter((pattern) => pattern !== "*") };
 }
 
+/** Takes from the claim that is kept what the options leave open, and server.yaml says otherwise. */
+function startingFrom(kept: ClaimedNames | null, settings: BoltSettings, written: ClaimedNames): BoltSettings {
+  if (kept === null) return settings;
+  return {
+    ...settings,
+    patterns: settings.patterns ?? (isSameNames(kept.patterns, written.patterns) ? undefined : kept.patterns),
+    takeRest: settings.takeRest ?? (kept.takesRest === written.takesRest ? undefined : kept.takesRest),
+  };
+}
+
+/** A restored bolt knows the claim in force only once it has caught up. */
+function noteOutdatedClaim(
+  session: Session,
+  { patterns, takeRest }: BoltSettings,
+  running: StatusJson | null,
+  { dataDir }: ServerConfig,
+): void {
+  const isBehind = running === null ? backupNotice(dataDir) !== undefined : running.restored?.state === "behind";
+  if (!isBehind || (patterns === undefined && takeRest === undefined)) return;
+  session.note(
+    "Warning: this restored bolt has not caught up yet, so it knows only the patterns of its backup. " +
+      "Once it has, check them with vigocli spanner bolt list.",
+  );
+}
+
 function hasPatterns(running: StatusJson | null, wanted: ClaimedNames): boolean {
   const own = running?.bolts.find(({ id }) => id === running.self);
-  return own !== undefined && sameTexts(claimTexts(own).toSorted(), claimTexts(wanted).toSorted());
+  return own !== undefined && isSameNames(claimTexts(own), claimTexts(wanted));
 }
 
 /** Of several licenses a server uses the best, which need not be the newest. */
@@ -223,7 +256,8 @@ async function membershipOf(status: StatusJson | null, config: ServerConfig): Pr
   const { mode, phase, genesis, spannerId, self, bolts } = status;
   if (phase === "unadmitted" || (mode === "standalone" && genesis === null)) return null;
   const name = phase === "member" ? bolts.find(({ id }) => id === self)?.name : undefined;
-  return { spannerId: mode === "standalone" ? null : spannerId, name: name ?? null };
+  if (mode === "standalone") return { spannerId: null, name: name ?? null, claim: null };
+  return { spannerId, name: name ?? null, claim: claimsOf(status)?.own ?? null };
 }
 
 function requireSameName(own: string, given: string | undefined): void {

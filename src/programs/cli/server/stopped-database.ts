@@ -5,7 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { hasTrait } from "../../../core/kernel/errors/catalog.ts";
 import type { SavedState } from "../../../core/protocol/durable.ts";
+import { hasInheritedPatterns } from "../../../core/rooms/membership/claim.ts";
 import { pairId } from "../../../core/roster/pairs.ts";
+import { claimOf, claimTexts } from "../../../core/roster/rest.ts";
 import { Roster } from "../../../core/roster/roster.ts";
 import { isStandalone } from "../../../core/roster/view.ts";
 import { hasStandby, loadCopyOf, withWaysBack } from "../../../adapters/backup/database-health.ts";
@@ -64,6 +66,10 @@ export interface Membership {
   readonly spannerId: string | null;
   /** Null once it is no member. */
   readonly name: string | null;
+  /** The `claimTexts` that it has on the roster; null unless it is a member of a spanner. */
+  readonly claim: readonly string[] | null;
+  /** Set if it is known to have the patterns of the bolt that it has succeeded. */
+  readonly hasInherited?: boolean;
 }
 
 /** Null if the stopped server is in no spanner or pair, or its database cannot be read. */
@@ -75,8 +81,11 @@ export async function storedMembership({ dataDir }: ServerConfig): Promise<Membe
     roster.merge(await storedRows(join(dataDir, "db")));
     const view = roster.view();
     if (view.genesis === null || isStandalone(view)) return null;
-    const name = view.members.find(({ id }) => id === marker.key)?.name ?? null;
-    return { spannerId: view.spannerId === pairId ? null : view.spannerId, name };
+    const own = view.members.find(({ id }) => id === marker.key);
+    const spannerId = view.spannerId === pairId ? null : view.spannerId;
+    if (own === undefined || spannerId === null) return { spannerId, name: own?.name ?? null, claim: null };
+    const hasInherited = hasInheritedPatterns({ self: own.id, roster });
+    return { spannerId, name: own.name, claim: claimTexts(claimOf(own)), hasInherited };
   } catch (caught) {
     if (caught instanceof Refused) return null;
     throw caught;

@@ -37,10 +37,17 @@ test("a new token counts the bolt that takes the rest, unless a pattern has all 
 
 test("a token at its count is listed as used, and the filters of earlier releases still find it", async () => {
   const terms = { id: "ab".repeat(32), pattern: "a.test", count: 1, madeMs: 0, expiresMs: 1, isRevoked: false };
-  const tokens = [{ ...terms, issuer: east, issuerName: "east", used: 1 }];
+  const tokens = [{ ...terms, issuer: east, issuerName: "east", used: 1, usesLeft: 0 }];
   const list = json({ type: "token-list", tokens, more: false, missing: ["west"], copies: [] });
   const { out } = await runAt("envoys token list --filter state=open --filter used=1", () => list);
   expect(out).toMatch(/ used +a.test +1 +1\+ /u);
+});
+
+test("EN-2 a token that another bolt still takes is listed as open", async () => {
+  const terms = { id: "ab".repeat(32), pattern: "*.test", count: 2, madeMs: 0, expiresMs: 1, isRevoked: false };
+  const tokens = [{ ...terms, issuer: east, issuerName: "east", used: 2, usesLeft: 1 }];
+  const list = json({ type: "token-list", tokens, more: false, missing: [], copies: [] });
+  expect((await runAt("envoys token list", () => list)).out).toMatch(/ open +\*.test +2 +2 /u);
 });
 
 test("the journal names the envoys that a push did not find, however many", async () => {

@@ -4,6 +4,7 @@ import {
   chownSync,
   existsSync,
   lstatSync,
+  mkdirSync,
   readFileSync,
   readdirSync,
   renameSync,
@@ -16,10 +17,12 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
 import { runChecks } from "../../../../src/adapters/checks/checks.ts";
+import { isClaimEdited, recordUnedited } from "../../../../src/adapters/config/claim-record.ts";
 import { withBoltSettings } from "../../../../src/adapters/config/spanner-section.ts";
 import { lockDataDir } from "../../../../src/adapters/os/lockfile.ts";
 import { authoritySecretText, authorityText } from "../../../../src/core/rooms/license/authority.ts";
 import type { MachineFingerprint } from "../../../../src/core/rooms/license/machine.ts";
+import { readConfig } from "../../../../src/programs/trial/trial.ts";
 import { boltReport, east, json, run, statusAnswer, statusReport, type Answers } from "../../../support/cli-world.ts";
 import { authorityKey, dayMs, noonMs, signedFile, strangerKey } from "../../../support/licenses.ts";
 import { serverFolder } from "../../../support/server-folder.ts";
@@ -152,6 +155,48 @@ test("--take-rest replaces the pattern *, and giving the rest up leaves a file t
   expect(JSON.parse((await cli(`${prepare} -o json`, beside())).out)).toMatchObject({ takesRest: true });
   expect((await cli(`${prepare} --no-take-rest`, beside())).code).toBe(0);
   expect(yaml()).not.toContain("take_rest");
+});
+
+/** A member whose server.yaml has had only `app*` since a succession, while `db*` and the rest are in force too. */
+async function successor() {
+  const { at, cli, yaml } = await runningMember("--patterns app*");
+  mkdirSync(at("data/bolt"), { recursive: true });
+  recordUnedited(at("data"), { patterns: ["app*"], takesRest: false });
+  const own = boltReport({ id: east, name: "east-1", patterns: ["app*", "db*"], takesRest: true });
+  const report = { spannerId: "prod", bolts: [own], findings: [] };
+  const status = () => statusAnswer(report);
+  const isEdited = () => isClaimEdited(at("data"), readConfig(at("server.yaml")));
+  return { at, yaml, isEdited, cli: (line: string) => cli(line, status) };
+}
+
+test.each([
+  ["", ["app*", "db*"], true, false],
+  ["--patterns app*,mq*", ["app*", "mq*"], true, true],
+  ["--no-take-rest", ["app*", "db*"], undefined, true],
+  ["--patterns app* --no-take-rest", ["app*"], undefined, true],
+  ["--patterns app* --no-take-rest --dry-run", ["app*"], undefined, false],
+])("GR-10 prepare %s starts from the claim in force", async (options, patterns, takesRest, isEdit) => {
+  const { cli, yaml, isEdited } = await successor();
+  expect((await cli(`${prepare} ${options}`.trim())).code).toBe(0);
+  const { spanner } = parse(yaml()) as { spanner: Record<string, unknown> };
+  expect([spanner["patterns"], spanner["take_rest"], isEdited()]).toEqual([patterns, takesRest, isEdit]);
+});
+
+test("GR-10 after an edit by hand, prepare starts from server.yaml", async () => {
+  const { at, cli, yaml, isEdited } = await successor();
+  writeFileSync(at("server.yaml"), yaml().replace("  patterns:", "  take_rest: false\n  patterns:"));
+  expect(isEdited()).toBe(true);
+  expect(JSON.parse((await cli(`${prepare} -o json`)).out)).toMatchObject({ patterns: ["app*"], takesRest: false });
+});
+
+test("GR-10 doctor warns of the file as it is now, and says whether a reload would claim it", async () => {
+  const { at, cli, yaml } = await successor();
+  const warning = async () => (await cli("doctor --filter check=patterns")).out;
+  expect(await warning()).toMatch(
+    /warning[^]*server.yaml has app\*, but in force is app\*, db\*, \(the rest\), which/u,
+  );
+  writeFileSync(at("server.yaml"), yaml().replace("app*", "mq*"));
+  expect(await warning()).toMatch(/warning[^]*server.yaml has mq\*[^]*to claim what server.yaml has/u);
 });
 
 test.each([

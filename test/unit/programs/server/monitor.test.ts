@@ -1,7 +1,8 @@
 /** The checks of a running server, and that log, metrics, status, doctor and the overview say the same of them. */
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { isClaimEdited } from "../../../../src/adapters/config/claim-record.ts";
 import { loadLastSeen } from "../../../../src/adapters/config/last-seen.ts";
 import { createEd25519 } from "../../../../src/adapters/crypto/ed25519.ts";
 import { endOf } from "../../../../src/adapters/crypto/tls-findings.ts";
@@ -35,7 +36,7 @@ const license = (stage: StatusReport["licence"]["stage"]): Partial<StatusReport>
 });
 
 /** The monitor of east-1, with a clock that the test moves. */
-async function server(pattern = "*.east.example.com", multicast = "auto") {
+async function server(pattern = "*.east.example.com", multicast = "auto", hasInherited = false) {
   const folder = tempFolder();
   const text = `server: {data_dir: ., hostname: east-1.example.com}\nspanner:\n  mode: spanner\n  spanner_id: a\n`;
   writeFileSync(
@@ -58,7 +59,7 @@ async function server(pattern = "*.east.example.com", multicast = "auto") {
       tls,
       log: logs.of("bolt"),
       clockMs: () => clock.ms,
-      hasInherited: () => false,
+      hasInherited: () => hasInherited,
       onEvent: (verb) => events.push(verb),
       inputs: (status) => links.inputs(status, clock.ms),
     });
@@ -281,6 +282,30 @@ test("the clock that differs from most is named, also when it is this server's",
   const north = { id: "ab".repeat(32) as BoltId, name: "north", skewMs: -600_000 };
   expect(problems(beside({}, north))).toEqual(like(/^clock of north warning: is 10 min behind/u));
   expect(problems(beside({ skewMs: -600_100 }, north))).toEqual(like(/^clock warning: is 10 min ahead/u));
+});
+
+test("GR-10 any difference between server.yaml and the claim in force warns, once a start has had its time", async () => {
+  const { problems, clock } = await server();
+  const taking = { bolts: [{ ...own, takesRest: true, version: "0.5.0" }] };
+  expect(problems(taking)).toEqual([]);
+  clock.ms += 5_000;
+  expect(problems(taking)).toEqual(
+    like(/^patterns warning: .* in force is \*.east.example.com, \(the rest\); to claim/u),
+  );
+  expect(problems()).toEqual([]);
+});
+
+test("GR-10 a succession is recorded, a refused edit can be undone, and one that came into force cannot", async () => {
+  const { problems, folder, config, monitor } = await server("*.old.example.com", "auto", true);
+  mkdirSync(join(folder, "bolt"), { recursive: true });
+  expect(problems()).toEqual(like(/^patterns warning: .*through a succession/u));
+  const edited = { ...config, patterns: ["x"] };
+  expect([isClaimEdited(folder, config), isClaimEdited(folder, edited)]).toEqual([false, true]);
+  monitor.onReloaded(edited, { code: "PATTERN_OVERLAP", message: "They overlap." });
+  problems();
+  expect(isClaimEdited(folder, config)).toBe(false);
+  monitor.onReloaded(edited, null);
+  expect(isClaimEdited(folder, config)).toBe(true);
 });
 
 test("refused patterns stay an error until claimed, and are found while the server is down", async () => {

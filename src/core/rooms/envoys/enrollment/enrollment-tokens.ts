@@ -32,6 +32,7 @@ import { nameOf } from "../../../roster/names.ts";
 import type { CallId, CallOutcome, World } from "../../context.ts";
 import { missingBolts, type MemberReply, type Question } from "../../gather.ts";
 import { whyNoWrites } from "../../storage.ts";
+import { usesLeft } from "./uses-left.ts";
 import * as refusals from "../refusals.ts";
 import {
   refuse,
@@ -194,14 +195,18 @@ export function answerTokens(
   replies: readonly MemberReply[],
   ctx: EnvoysContext,
 ): void {
-  const counts = replies.flatMap(({ reply }) => (reply?.type === "enrollment-token-uses" ? [reply.counts] : []));
+  const counts = replies.flatMap(({ bolt, reply }) =>
+    reply?.type === "enrollment-token-uses" ? [{ bolt, each: reply.counts }] : [],
+  );
   const { more, copies } = list;
   const silent = missingBolts(replies, "enrollment-token-uses", ctx.world);
   const tokens = list.tokens.map((token, at) => {
     // The uses of a cancelled token have gone with its bolt.
     const isCounted = at < enrollmentTokenLimits.counted && token.cancelled === undefined;
-    const used = isCounted ? counts.reduce((sum, each) => sum + (each[at] ?? 0), 0) : null;
-    return { ...token, used };
+    if (!isCounted) return { ...token, used: null, usesLeft: null };
+    const uses = new Map(counts.map(({ bolt, each }) => [bolt, each[at] ?? 0]));
+    const used = [...uses.values()].reduce((sum, each) => sum + each, 0);
+    return { ...token, used, usesLeft: usesLeft(token, uses, ctx.world) };
   });
   const missing = [...new Set([...list.missing, ...silent])];
   ctx.respond(call, { type: "token-list", tokens, more, missing, copies });

@@ -3,7 +3,7 @@
  * script, where nobody looks at them until a new machine is refused. A token for one machine or for a few days is made
  * for an occasion, and is meant to end. A group that has machines is watched whatever its token is (group-tokens.ts).
  */
-import { isSpent, type IssuedEnrollmentToken } from "../../../protocol/enrollment-tokens.ts";
+import type { IssuedEnrollmentToken } from "../../../protocol/enrollment-tokens.ts";
 import type { World } from "../../context.ts";
 import { spentUses } from "../removals/token-uses.ts";
 import type { EnvoysRoom } from "../state.ts";
@@ -11,6 +11,7 @@ import { isRevoked } from "./enrollment-tokens.ts";
 import { tokensByGroup } from "./group-tokens.ts";
 import { inheritedTokens } from "./kept-tokens.ts";
 import { openTokens } from "./token-store.ts";
+import { isSpentEverywhere } from "./uses-left.ts";
 import { withoutTag } from "../../../pattern/ephemeral.ts";
 
 const occasionMaxMs = 7 * 86_400_000;
@@ -18,7 +19,7 @@ const occasionMaxMs = 7 * 86_400_000;
 /**
  * The valid tokens for several machines and for more than a week that this bolt has made or inherited. Of those for one
  * pattern it gives only the last to end, which replaces the others. One with {id} may be replaced at any bolt.
- * Uses at other bolts are not known here, so a token that is spent there stays.
+ * Uses at other bolts are not known here, so a token that they take too stays.
  */
 export function lastingTokens(room: EnvoysRoom, world: World): IssuedEnrollmentToken[] {
   const byPattern = new Map<string, IssuedEnrollmentToken>();
@@ -30,7 +31,7 @@ export function lastingTokens(room: EnvoysRoom, world: World): IssuedEnrollmentT
     const pattern = withoutTag(token.pattern);
     if (isForOccasion(token)) continue;
     if (expiresMs <= (byPattern.get(pattern)?.expiresMs ?? 0)) continue;
-    if (isSpent(token, spentUses(room, token, world))) continue;
+    if (isSpentEverywhere(token, spentUses(room, token, world), world)) continue;
     if (!token.isRevoked && !isRevoked(room, id, world)) byPattern.set(pattern, token);
   }
   if (byPattern.size === 0) return [];

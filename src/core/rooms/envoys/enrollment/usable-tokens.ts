@@ -1,5 +1,5 @@
 /** Lists the enrollment tokens that would let a machine in, as far as this bolt knows without asking another. */
-import { isSpent, type TokenNote } from "../../../protocol/enrollment-tokens.ts";
+import type { TokenNote } from "../../../protocol/enrollment-tokens.ts";
 import type { UsableToken } from "../../../protocol/server-changes.ts";
 import type { World } from "../../context.ts";
 import { isMemberKey } from "../../keepers.ts";
@@ -7,6 +7,7 @@ import { spentUses } from "../removals/token-uses.ts";
 import type { EnvoysRoom } from "../state.ts";
 import { isRevoked, usesIdOf } from "./enrollment-tokens.ts";
 import { heirOf, openNotes, ownNotes } from "./kept-tokens.ts";
+import { isSpentEverywhere, usesLeft } from "./uses-left.ts";
 
 /** Its own and those that it keeps for others. `isWanted` is asked first, which spares the dearer tests. */
 export function usableTokens(room: EnvoysRoom, world: World, isWanted: (token: TokenNote) => boolean): UsableToken[] {
@@ -15,6 +16,8 @@ export function usableTokens(room: EnvoysRoom, world: World, isWanted: (token: T
     const holder = heirOf(note, world) ?? issuer;
     if (!isMemberKey(holder, world) || isRevoked(room, id, world) || room.ledger.log.hasBan(pattern)) return [];
     const used = spentUses(room, { id: usesIdOf(note), count }, world);
-    return isSpent(note, used) ? [] : { id, pattern, count, madeMs, expiresMs, bolts, holder, used };
+    if (isSpentEverywhere(note, used, world)) return [];
+    const left = usesLeft(note, new Map(world.self === null ? [] : [[world.self, used]]), world);
+    return { id, pattern, count, madeMs, expiresMs, bolts, holder, left };
   });
 }

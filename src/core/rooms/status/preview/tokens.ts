@@ -24,11 +24,12 @@ export function withListed(
   { roster }: World,
 ): UsableToken[] {
   const byId = new Map(known.map((token) => [token.id, token]));
-  for (const { id, pattern, count, madeMs, expiresMs, bolts, issuer, heir, used, isRevoked } of listed) {
+  for (const { id, pattern, count, madeMs, expiresMs, bolts, issuer, heir, usesLeft, isRevoked } of listed) {
     const holder = (heir === undefined ? undefined : boltNamed(heir, roster.view())) ?? issuer;
     const terms = { id, pattern, count, madeMs, expiresMs, bolts: bolts ?? byId.get(id)?.bolts };
-    if (isRevoked || isSpent(terms, used ?? 0)) byId.delete(id);
-    else byId.set(id, { ...terms, holder, used: used ?? 0 });
+    const left = usesLeft ?? count;
+    if (isRevoked || isSpent(terms, count - left)) byId.delete(id);
+    else byId.set(id, { ...terms, holder, left });
   }
   return [...byId.values()];
 }
@@ -78,9 +79,9 @@ function newestByPattern(tokens: readonly UsableToken[]): Map<string, UsableToke
 }
 
 function previewed(token: UsableToken, other: UsableToken | undefined, world: World): PreviewedToken {
-  const { id, pattern, count, used, madeMs, bolts = [] } = token;
+  const { id, pattern, count, left, madeMs, bolts = [] } = token;
   const named = world.roster.view().admitted.filter((member) => bolts.includes(shortKeyOf(member.id)));
   const isNewer = other !== undefined && other.madeMs >= madeMs;
   const newer = isNewer ? { id: other.id, boltName: nameOf(world, other.holder) } : null;
-  return { id, pattern, count, used, boltNames: named.map(({ name }) => name), newer };
+  return { id, pattern, count, left, boltNames: named.map(({ name }) => name), newer };
 }

@@ -77,6 +77,19 @@ test("a successor keeps inherited patterns through starts and reloads, until its
   expect(patterns()).toEqual(["*.new.example"]);
 });
 
+test("GR-10 a successor gives up what it has inherited once its host tells of an edit", () => {
+  const harness = new Harness();
+  const [, west] = spanner(harness, "east", "west");
+  const heir = harness.bolt("heir");
+  leaveTo(west, heir);
+  heir.crash();
+  heir.write(west.rows().map((row) => ({ type: "row", row })));
+  heir.boot();
+  harness.settle();
+  expect(heir.execute(reload(heir.config.patterns, { isClaimEdited: false }))).toMatchObject({ claimed: false });
+  expect(heir.execute(reload(heir.config.patterns, { isClaimEdited: true }))).toMatchObject({ claimed: true });
+});
+
 test("only a server that was never a member consents", () => {
   const harness = new Harness();
   const east = found(harness, "east");

@@ -27,8 +27,9 @@ function restoredAfter(...steps: string[]): SimProcess {
 
 test("BK-102 the claim of a start waits until the bolt has its later rows back", () => {
   const b2 = restoredAfter(
+    "at: 20s, fault: keep-image, bolt: b2, as: disk",
     'at: 21s, do: claim, bolt: b2, patterns: ["*.b2.example.com", "*.example.org"]',
-    "at: 40s, do: restore, bolt: b2, backup: night, keep_config: true",
+    "at: 40s, fault: old-image, bolt: b2, image: disk, notice: true",
   );
   expect(b2.config.patterns).toContain("*.example.org");
   expect(b2.status()?.restored).toBeUndefined();

@@ -129,6 +129,47 @@ test("GR-7 the rest catches what another bolt gives up, and is named when its ow
   expect([costs(verdict, "b2", "reload", { patterns: ["y", "(the rest)"] }), warned(verdict, "b2")]).toEqual([{}, []]);
 });
 
+const ran = [found, admit("1s", "b2"), "at: 2s, do: publish, on: b1, says: one", enroll("db1.b1.example.com")];
+
+test("GR-7 a bolt that goes for good names the machines whose runs it has, until a drain has moved them", () => {
+  const runs = { runs: ["db1.b1.example.com"] };
+  const verdict = played(ran, "count: 2");
+  expect(costs(verdict, "b1", "hand-on")).toEqual(runs);
+  expect(costs(verdict, "b2", "remove", { bolt: "b1" })).toMatchObject(runs);
+  expect(costs(verdict, "b1", "drain")).not.toHaveProperty("runs");
+  expect(costs(verdict, "b2", "hand-on")).toEqual({});
+  expect(costs(played([...ran, "at: 20s, do: drain, on: b1, bolt: b1"], "count: 2"), "b1", "hand-on")).toEqual({});
+  expect(costs(played(ran, "count: 2, each: {b1: {peers: {standby: b2}}}"), "b1", "hand-on")).toEqual({});
+});
+
+/** What the leave of b1 says of a token for two machines at each bolt, after these machines have used it. */
+function renewals(hostnames: string, ...machines: string[]): string[] {
+  const verdict = played(
+    [
+      found,
+      admit("1s", "b2"),
+      "at: 2s, do: claim, bolt: b2, patterns: [], take_rest: true",
+      `at: 4s, do: make-token, on: b1, as: t, hostnames: "${hostnames}", uses: 2, ttl: 30d`,
+      ...machines.map((name) => `at: 8s, do: enroll-with, enrollment_token: t, hostname: ${name}.example.com`),
+    ],
+    "count: 2",
+  );
+  const list = askSim(verdict, "b1", { type: "token-list" });
+  const listed = list.type === "token-list" ? list.tokens : [];
+  expect(listed).toMatchObject([{ used: machines.length }]);
+  const answer = askSim(verdict, "b1", { type: "preview", change: "hand-on", bolt: null, patterns: null, listed });
+  const warnings = answer.type === "preview" ? previewWarnings(answer.preview) : [];
+  return warnings.flatMap(({ next }) => /token renew \w+(.*)`/u.exec(next)?.[1] ?? []);
+}
+
+test("EN-2 a token is judged and renewed by its uses at each bolt that owns some of its hostnames", () => {
+  expect(renewals("*.example.com", "a.b1", "b")).toEqual([" --count 1"]);
+  expect(renewals("*.example.com", "a.b1", "b.b1")).toEqual([""]);
+  expect(renewals("*.example.com", "a.b1", "b.b1", "c", "d")).toEqual([]);
+  expect(renewals("*.b1.example.com", "a.b1")).toEqual([" --count 1"]);
+  expect(renewals("*.b1.example.com", "a.b1", "b.b1")).toEqual([]);
+});
+
 test("GR-7 a bolt with a standby is drained at no cost", () => {
   const bolts = "count: 2, each: {b1: {peers: {standby: b2}}}";
   expect(costs(played([found, admit("1s", "b2"), enroll("db1.b1.example.com")], bolts), "b1", "drain")).toEqual({});
@@ -212,6 +253,9 @@ test("GR-7 founding ends tokens, and a join also ends versions and changes the m
     [...steps, "at: 20s, do: grow, bolt: b1", "at: 25s, do: found, on: b1", admit("30s", "b2")],
     bolts.replace("1,", "2,"),
   );
-  expect([costs(founded, "b1", "hand-on"), costs(founded, "b2", "hand-on")]).toEqual([{ versions: ["1"] }, {}]);
+  expect([costs(founded, "b1", "hand-on"), costs(founded, "b2", "hand-on")]).toEqual([
+    { versions: ["1"], runs: ["a.b1.example.com", "b.b1.example.com", "c.example.org"] },
+    {},
+  ]);
   expect(costs(founded, "b1", "join")).toEqual({});
 });
