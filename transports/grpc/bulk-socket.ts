@@ -22,8 +22,6 @@ import { decode, encode, messageBytesMax } from "./service.ts";
 export const bulkProtocol = "vigo-bulk/1";
 /** The time to open a bulk connection, on a line that may be full. */
 export const bulkOpenMs = 10_000;
-/** An idle bulk connection says nothing, so the kernel's keepalives hold it open in routers, and find it dead. */
-const probeAfterMs = 15_000;
 const headBytes = 4;
 
 /** `tcp` is the socket below `tls`. It counts bytes as they come, and not only whole records. */
@@ -40,7 +38,7 @@ export function dialBulk(
   { tlsPins, ticket }: { readonly tlsPins: readonly (string | null)[]; readonly ticket: Uint8Array },
   done: (pipe: Pipe | null) => void,
 ): void {
-  const socket = connectTcp({ host: ip, port, noDelay: true, keepAlive: true, keepAliveInitialDelay: probeAfterMs });
+  const socket = connectTcp({ host: ip, port, noDelay: true });
   const name = isIP(host) === 0 ? { servername: host } : {};
   // No authority counts here, and without the empty list Node would read all that it knows.
   const fixed = { ca: [], ALPNProtocols: [bulkProtocol], minVersion: "TLSv1.3" as const, rejectUnauthorized: false };

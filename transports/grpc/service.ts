@@ -47,7 +47,9 @@ export function decode(bytes: Uint8Array): PeerMessage {
  * "I am still here": a reply to no call. Each side says it when it has said nothing else for a while, and neither side
  * answers it.
  */
-export function keepalive(flags: Partial<Pick<Carried, "wantsBulk" | "isPing">> = {}): PeerMessage {
+export function keepalive(
+  flags: Partial<Pick<Carried, "wantsBulk" | "isPing" | "canCloseBulk" | "closesBulk">> = {},
+): PeerMessage {
   return carrying({ call: 0n, isReply: true, ...flags });
 }
 

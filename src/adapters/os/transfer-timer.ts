@@ -1,5 +1,8 @@
 /** Ends a transfer over a socket by the rule of `core/kernel/transfer.ts`. */
-import { prolonged } from "../../core/kernel/transfer.ts";
+import { prolonged, prolongedByWriting } from "../../core/kernel/transfer.ts";
+
+/** Linux's largest send buffer. A tunnel may hold more, but passes it on in smaller steps. */
+const bufferedBytes = 4 * 1_048_576;
 
 export class TransferTimer {
   readonly #onStalled: () => void;
@@ -16,6 +19,12 @@ export class TransferTimer {
 
   onBytes(count: number): void {
     this.#untilMs = prolonged(this.#untilMs, count, performance.now());
+  }
+
+  /** Counts bytes that a socket has taken, and that may still wait in buffers. */
+  onWritten(count: number): void {
+    const untilMs = prolongedByWriting(this.#untilMs, count, performance.now(), bufferedBytes);
+    this.#untilMs = Math.max(this.#untilMs, untilMs);
   }
 
   /** Allows at least so long from now, as for the answer to a request that has just been sent. */

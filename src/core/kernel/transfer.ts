@@ -39,6 +39,15 @@ export function msAtLeastRate(bytes: number): number {
   return Math.ceil((1_000 * bytes) / transferLimits.leastBytesPerS);
 }
 
+/**
+ * The moment at which a sender gives up, after it has written `bytes` more. Kernels and tunnels take megabytes at once and
+ * show no progress until much of that has left, so each byte gets its time at the least rate, for up to `bufferedBytes`.
+ */
+export function prolongedByWriting(untilMs: number, bytes: number, nowMs: number, bufferedBytes: number): number {
+  const doneMs = Math.max(untilMs, nowMs) + msAtLeastRate(bytes);
+  return Math.min(doneMs, nowMs + msAtLeastRate(Math.max(bytes, bufferedBytes)));
+}
+
 /** What a transfer in parts has seen of its line, from which follows how many parts may be under way. */
 export interface PartWindow {
   /** When the latest parts have come. */

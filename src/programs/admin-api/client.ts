@@ -327,7 +327,7 @@ async function sendBody(sent: ClientRequest, body: Uint8Array, timer: TransferTi
   for (const piece of piecesOf(body)) {
     await new Promise((resolve) => sent.write(piece, resolve));
     if (sent.destroyed) return;
-    timer.onBytes(piece.length);
+    timer.onWritten(piece.length);
   }
   sent.end();
 }

@@ -2,8 +2,9 @@
  * Makes the backup of a running server. Database and policy files are first put into a snapshot folder, at the speed of
  * the disk, so a slow download neither grows the WAL nor misses a file that a publish removes (BK-2).
  */
+import { randomUUID } from "node:crypto";
 import { existsSync, statSync } from "node:fs";
-import { copyFile, link, mkdir, readdir, rm } from "node:fs/promises";
+import { copyFile, link, mkdir, readdir, rm, rmdir } from "node:fs/promises";
 import { join } from "node:path";
 import { hasTrait } from "../../core/kernel/errors/catalog.ts";
 import { collect } from "../../adapters/backup/collect.ts";
@@ -25,7 +26,7 @@ interface Server {
 }
 
 /**
- * Streams the archive; only one backup may run at a time. `whyEmpty` is the reason why the server has no usable
+ * Streams the archive. `whyEmpty` is the reason why the server has no usable
  * database yet, if there is one. Throws `Refused`.
  */
 export async function* backupOf(
@@ -40,7 +41,7 @@ export async function* backupOf(
     if (damage !== null) throw new Refused(damage);
   };
   const { dataDir } = config;
-  const snapshot = snapshotFolder(dataDir);
+  const snapshot = join(snapshotFolder(dataDir), randomUUID());
   const nowMs = wallMs();
   try {
     const file = join(dataDir, "db", "vigo.db");
@@ -58,6 +59,8 @@ export async function* backupOf(
     throw asRefusal(snapshot, caught);
   } finally {
     await rm(snapshot, { recursive: true, force: true });
+    // It stays if another backup has its snapshot there.
+    await rmdir(snapshotFolder(dataDir)).catch(() => undefined);
   }
 }
 

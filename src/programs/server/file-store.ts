@@ -44,7 +44,7 @@ export function uploadsFolder(dataDir: string): string {
   return join(dataDir, "db", "uploads");
 }
 
-/** Where a snapshot of database and files lies while a backup is sent. */
+/** Where snapshots of database and files lie while their backups are sent. */
 export function snapshotFolder(dataDir: string): string {
   return join(dataDir, "db", ".backup");
 }

@@ -24,6 +24,20 @@ interface BackupOptions {
   readonly onBroken: (error: unknown) => void;
 }
 
+/** A backup under way. `wroteMs`: since when it waits for its client; null while the server works. */
+interface Sending {
+  wroteMs: number | null;
+}
+
+/**
+ * Backups run one at a time. A client that has stopped looks like one behind a slow tunnel, and is waited for as long,
+ * so one more backup may run beside it.
+ */
+function isBusy(running: ReadonlySet<Sending>): boolean {
+  const quietSinceMs = performance.now() - transferLimits.stallMs;
+  return running.size > 1 || [...running].some(({ wroteMs }) => wroteMs === null || wroteMs > quietSinceMs);
+}
+
 const busy: Refusal = { code: "BUSY", message: "Another backup of this server is under way.", retryAfterS: 30 };
 const schema = {
   operationId: "backup-create",
@@ -32,26 +46,28 @@ const schema = {
 };
 
 export function addBackup(app: FastifyInstance, source: BackupSource, { guard, ask, onBroken }: BackupOptions): void {
-  let isBusy = false;
+  const running = new Set<Sending>();
   app.post("/api/v1/backup", { schema, bodyLimit: 1_024 }, async (request, reply) => {
     const caller = await guard.identify(request, reply, "token");
     if (caller === null) return refuse(reply, refusedJson(unauthorized));
     const order = { verb: schema.operationId, actor: caller.actor, input: [] };
-    let refusal = roleRefusal(caller.actor.role, "owner") ?? lastingAccessRefusal(caller) ?? (isBusy ? busy : null);
+    let refusal =
+      roleRefusal(caller.actor.role, "owner") ?? lastingAccessRefusal(caller) ?? (isBusy(running) ? busy : null);
     if (refusal === null) {
-      isBusy = true;
+      const sending: Sending = { wroteMs: null };
+      running.add(sending);
       const release = vouchFor(request.socket);
       try {
         // The journal entry comes first: no private key leaves unrecorded, and the backup contains its own entry.
         await recordOrder(ask, order);
-        await send(source(), reply, caller);
+        await send(source(), reply, caller, sending);
         return undefined;
       } catch (caught) {
         if (!reply.sent && !(caught instanceof Refused)) onBroken(caught);
         const message = "The backup was not sent to its end.";
         refusal = caught instanceof Refused ? caught.refusal : { code: "BACKUP_FAILED", message };
       } finally {
-        isBusy = false;
+        running.delete(sending);
         release();
       }
     }
@@ -63,9 +79,14 @@ export function addBackup(app: FastifyInstance, source: BackupSource, { guard, a
 /**
  * Streams the archive. Its first part is read before the headers go out, so that an early failure can still be answered
  * with a refusal. A later failure, or the revocation of the caller's token, cuts the connection. So does a client that
- * stalls, since only one backup runs at a time.
+ * stays below the least rate.
  */
-async function send(archive: AsyncGenerator<Uint8Array>, reply: FastifyReply, caller: Caller): Promise<void> {
+async function send(
+  archive: AsyncGenerator<Uint8Array>,
+  reply: FastifyReply,
+  caller: Caller,
+  sending: Sending,
+): Promise<void> {
   const first = await archive.next();
   const { raw } = reply.hijack();
   const timer = new TransferTimer(transferLimits.stallMs, () => raw.destroy());
@@ -73,8 +94,10 @@ async function send(archive: AsyncGenerator<Uint8Array>, reply: FastifyReply, ca
     for (let next = first; next.done !== true; next = await archive.next()) {
       if (!caller.isValid()) throw new Refused(unauthorized);
       for (const piece of piecesOf(next.value)) {
+        sending.wroteMs = performance.now();
         yield piece;
-        timer.onBytes(piece.length);
+        sending.wroteMs = null;
+        timer.onWritten(piece.length);
       }
     }
   }
