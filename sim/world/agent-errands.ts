@@ -27,6 +27,7 @@ export interface Download {
   isCancelled(): boolean;
   /** Called when a bolt has answered. */
   onAnswer?(): void;
+  readonly agent?: DownloadPorts["agent"];
 }
 
 /** How often a download looks whether its run was told to end, µs. */
@@ -34,7 +35,7 @@ const cancelUs = 500_000;
 
 /** The ports of the agent's own download on simulated bolts. */
 export function downloadPorts(
-  agent: Pick<Download, "hostname" | "bolts" | "after" | "nowMs" | "onAnswer">,
+  agent: Pick<Download, "hostname" | "bolts" | "after" | "nowMs" | "onAnswer" | "agent">,
 ): DownloadPorts {
   const { hostname } = agent;
   return {
@@ -47,6 +48,7 @@ export function downloadPorts(
       });
     }),
     nowMs: () => agent.nowMs(),
+    ...(agent.agent && { agent: agent.agent }),
     after: (delayMs, action) => agent.after(1_000 * delayMs, action),
   };
 }

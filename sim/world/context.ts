@@ -75,7 +75,8 @@ export type AgentAct =
   | "applies"
   | "has applied"
   | "is pushed"
-  | "cuts its run short";
+  | "cuts its run short"
+  | "gives way";
 
 /** What a scenario may take from its agents, to show what it is for. */
 export interface AgentHabits {

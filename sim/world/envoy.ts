@@ -35,7 +35,7 @@ import { epochMs } from "./clock.ts";
 import { events, nobody } from "./kinds.ts";
 import { fetchFiles, makeDryRun, type Ask, type Download } from "./agent-errands.ts";
 import type { AgentInstallation } from "./agent-upgrade.ts";
-import { appliedRun, refusedRun, SimMachine, type ApplyResult } from "./machine.ts";
+import { appliedRun, emptyRun, refusedRun, SimMachine, type ApplyResult } from "./machine.ts";
 import type { SimProcess } from "./process.ts";
 import { agentDelayUs, type EnvoyContext } from "./context.ts";
 import { throughMemory } from "./flipped-bits.ts";
@@ -192,7 +192,8 @@ export class SimEnvoy implements AgentPorts {
   /** The source files that the machine lacked when its last run began. */
   awaitedFiles: readonly FileSource[] = noFiles;
   /** Whether its last run was told to end early. */
-  #isRunCut = false;
+  /** How the run that fetches files was told to end early. */
+  #runEnding: "cut" | "gives way" | null = null;
   readonly #downloadMemory: Download["memory"] = { unfinished: null };
   /** Its placement when an operator removed it from the fleet. */
   removedPlacement: Placement | null = null;
@@ -592,13 +593,15 @@ export class SimEnvoy implements AgentPorts {
       after,
       nowMs: () => Math.floor(this.#context.loop.nowUs / 1_000),
       isBefore050: this.isBefore050(),
-      isCancelled: () => this.#isRunCut,
+      isCancelled: () => this.#runEnding !== null,
       onAnswer: () => this.#driver?.onDownloading(),
+      agent: this.build === thisBuild ? this.#waitingAgent() : undefined,
     };
-    this.#isRunCut = false;
+    this.#runEnding = null;
     fetchFiles(download, lacked, () => {
       this.isFetching = false;
-      const isEnded = this.#isRunCut && lacked.some(({ digest }) => !held.has(digest));
+      if (this.#runEnding === "gives way") return this.#onGivenWay(request, startedMs);
+      const isEnded = this.#runEnding === "cut" && lacked.some(({ digest }) => !held.has(digest));
       const made = isEnded ? machine.leaveUnapplied(catalog, catalogs) : machine.apply(catalog, catalogs);
       this.#endRun(request, made, startedMs);
     });
@@ -620,8 +623,27 @@ export class SimEnvoy implements AgentPorts {
 
   /** A simulated run applies all of its resources at once, so only one that waits for files can end early. */
   endRun(): void {
-    this.#isRunCut = true;
+    this.#runEnding ??= "cut";
     this.#context.onAgent(this, "cuts its run short");
+  }
+
+  giveWay(): void {
+    this.#runEnding ??= "gives way";
+  }
+
+  /** Nothing has been applied, so to the judges this was no run. */
+  #onGivenWay({ catalog, version, trigger }: ApplyRequest, startedMs: number): void {
+    this.#context.onAgent(this, "gives way");
+    const times = { startedMs, tookMs: this.#wallMs() - startedMs };
+    this.#driver?.onApplied(appliedRun(emptyRun, catalog, version, trigger, times), false);
+  }
+
+  #waitingAgent(): Download["agent"] {
+    return {
+      onAwaiting: (file) => this.#driver?.onAwaiting(file, true),
+      checkIn: () => this.#driver?.onPush(),
+      isInContact: () => this.#driver?.isInContact() === true,
+    };
   }
 
   #onPush(): void {

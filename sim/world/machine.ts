@@ -363,6 +363,8 @@ export function refusedRun(error: string): ApplyResult {
 const listedMax = 5;
 const noFiles: readonly FileSource[] = [];
 const nothing = { ok: 0, changed: 0, failed: 0, skipped: 0 };
+/** The result of a run that has ended before its first resource. */
+export const emptyRun: ApplyResult = { counts: nothing, outcomes: [], error: null };
 const noFlakes: readonly Flake[] = [];
 const noHarms: readonly Suffered[] = [];
 /** So many outcomes fit into a report, however long their ids are. */

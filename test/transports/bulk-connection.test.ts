@@ -7,31 +7,38 @@ import { BulkConnection, type BulkDial } from "../../transports/grpc/bulk-connec
 import { Pipe } from "../../transports/grpc/pipe.ts";
 import { carrying } from "../../transports/grpc/service.ts";
 
+type Pair<T> = readonly [T, T];
+type Side = 0 | 1;
+type Way = (() => void)[];
+
+const both = <T>(make: (at: Side, other: Side) => T): Pair<T> => [make(0, 1), make(1, 0)];
 const ticket = new Uint8Array(32);
 const carriedOf = ({ message }: PeerMessage) => (message.case === "carried" ? message.value : expect.unreachable());
 
 class Link {
   nowMs = 0;
   /** Each is one direction of a connection, and keeps its order. The first two are the stream's. */
-  readonly ways: (() => void)[][] = [[], []];
+  readonly ways: [Way, Way, ...Way[]] = [[], []];
   readonly got: [bigint[], bigint[]] = [[], []];
   readonly endings: string[] = [];
   open = 0;
   bulkMessages = 0;
-  readonly ends: readonly BulkConnection[];
+  readonly ends: Pair<BulkConnection>;
+  readonly #isOld: boolean;
 
   /** An `isOld` link drops the fields that 0.5.0 does not know. */
-  constructor(readonly isOld = false) {
+  constructor(isOld = false) {
+    this.#isOld = isOld;
     const dial: BulkDial = (shown, done) => this.ways.push([() => this.#connect(shown, done)]);
-    this.ends = [0, 1].map(
-      (at) =>
+    this.ends = both(
+      (at, other) =>
         new BulkConnection(
           { ticket, dial: at === 0 ? dial : null },
           {
             write: (message, written) => {
               this.ways[at].push(() => {
-                if (carriedOf(message).wantsBulk) this.ends[1 - at].onWanted();
-                this.#take(1 - at, message);
+                if (carriedOf(message).wantsBulk) this.ends[other].onWanted();
+                this.#take(other, message);
                 written?.();
               });
             },
@@ -42,7 +49,7 @@ class Link {
     );
   }
 
-  post(from: number, call: bigint): void {
+  post(from: Side, call: bigint): void {
     this.ends[from].outbox.post("reply", call, carrying({ call, isReply: true }), 60_000);
   }
 
@@ -65,28 +72,28 @@ class Link {
     }
   }
 
-  #take(at: number, message: PeerMessage): void {
+  #take(at: Side, message: PeerMessage): void {
     if (carriedOf(message).call !== 0n) this.got[at].push(carriedOf(message).call);
   }
 
   #connect(shown: Uint8Array, done: (pipe: Pipe | null) => void): void {
-    const sockets = [new EventEmitter(), new EventEmitter()];
-    const ways: (() => void)[][] = [[], []];
-    const bytesRead = [0, 0];
+    const sockets = both(() => new EventEmitter());
+    const ways = both((): Way => []);
+    const bytesRead: [number, number] = [0, 0];
     let isOpen = true;
-    const [near, far] = sockets.map((socket, at) => {
+    const [near, far] = both((at, other) => {
       const write = (message: PeerMessage, written: () => void): boolean => {
         this.bulkMessages++;
-        if (this.isOld) Object.assign(carriedOf(message), { canCloseBulk: false, closesBulk: false });
-        ways[at].push(() => (bytesRead[1 - at]++, sockets[1 - at].emit("data", message), written()));
+        if (this.#isOld) Object.assign(carriedOf(message), { canCloseBulk: false, closesBulk: false });
+        ways[at].push(() => (bytesRead[other]++, sockets[other].emit("data", message), written()));
         return true;
       };
       const destroy = (): void => {
         if (isOpen) this.open--;
         isOpen = false;
-        ways[at].splice(0, Infinity, () => sockets[1 - at].emit("close"));
+        ways[at].splice(0, Infinity, () => sockets[other].emit("close"));
       };
-      const duplex = Object.assign(socket, { write, end: () => undefined });
+      const duplex = Object.assign(sockets[at], { write, end: () => undefined });
       return new Pipe(duplex, { destroy, bytesRead: () => bytesRead[at] });
     });
     this.open++;
@@ -98,7 +105,7 @@ class Link {
 
 test("TR-114 an idle bulk connection is closed, costs nothing then, and is opened again by either end", () => {
   const link = new Link();
-  for (const from of [0, 1, 0]) {
+  for (const from of [0, 1, 0] as const) {
     link.post(from, 1n);
     link.rest(2);
     expect(link.open).toBe(1);
@@ -123,7 +130,7 @@ test("TR-114 a connection to a bolt of 0.5.0 stays open, and is never silent for
 
 test("TR-114 however frames and a closing cross, each frame arrives once and the stream holds", () => {
   const step = fc.oneof(
-    { weight: 1, arbitrary: fc.record({ from: fc.nat(1) }) },
+    { weight: 1, arbitrary: fc.record({ from: fc.constantFrom<Side>(0, 1) }) },
     { weight: 2, arbitrary: fc.record({ ms: fc.constantFrom(500, 10_000) }) },
     { weight: 8, arbitrary: fc.record({ choice: fc.nat(5) }) },
   );
@@ -136,7 +143,7 @@ test("TR-114 however frames and a closing cross, each frame arrives once and the
         else if ("choice" in one) link.move(one.choice);
         else {
           link.post(one.from, BigInt(at + 1));
-          sent[1 - one.from].push(BigInt(at + 1));
+          sent[one.from === 0 ? 1 : 0].push(BigInt(at + 1));
         }
       }
       link.rest(40);

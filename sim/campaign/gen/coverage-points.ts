@@ -59,6 +59,7 @@ export const coveragePoints: readonly string[] = [
   "a resume had a machine try a version again",
   "a rollout paused for suspect machines",
   "a run of the base was reported after the candidate was given",
+  "a run that waited for a file gave way",
   "a seed was finished and its reply lost",
   "a stand-in was chosen for an enrollment",
   "a standby counted the uses of a token at its primary",

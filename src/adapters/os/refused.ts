@@ -29,14 +29,15 @@ export function asRefusal(path: string, caught: unknown): unknown {
   return caught instanceof Error && "syscall" in caught ? storageRefusal(path, caught) : caught;
 }
 
+export function fullDisk(path: string, message: string, cause?: unknown): Refused {
+  const next = `df -h ${quoted(nearestExisting(path))}`;
+  return new Refused({ code: "STORAGE_READONLY", message, value: path, next }, cause);
+}
+
 /** The refusal for a failed read or write: a full or read-only disk, missing rights, or a broken device. */
 export function storageRefusal(path: string, caught: unknown): Refused {
   const code = systemCode(caught) ?? "unknown error";
-  if (code === "ENOSPC" || code === "EDQUOT") {
-    const message = "The disk is full; nothing was changed.";
-    const next = `df -h ${quoted(nearestExisting(path))}`;
-    return new Refused({ code: "STORAGE_READONLY", message, value: path, next }, caught);
-  }
+  if (code === "ENOSPC" || code === "EDQUOT") return fullDisk(path, "The disk is full; nothing was changed.", caught);
   if (code === "EROFS") {
     const message = "The disk is mounted read-only; nothing was changed.";
     const next = `findmnt -T ${quoted(nearestExisting(path))}`;

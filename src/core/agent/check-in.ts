@@ -34,7 +34,9 @@ export function makeCheckIn(saved: SavedEnrollment, work: Work, push: number, wi
   };
   const guarded = work.isTakenBack() ? extended(request, { isTakenBack: true } as const) : request;
   const told = work.owesReport() ? extended(guarded, { owesReport: true } as const) : guarded;
-  const whole = work.isLeaving ? extended(told, { isLeaving: true } as const) : told;
+  const download = work.download();
+  const busy = download === undefined ? told : extended(told, { download });
+  const whole = work.isLeaving ? extended(busy, { isLeaving: true } as const) : busy;
   return hasForeignList(saved) ? extended(whole, { hasForeignList: true }) : whole;
 }
 
@@ -43,5 +45,10 @@ export function isUnchanged(request: CheckIn, work: Work, push: number): boolean
   const hasSamePolicy = request.fingerprint === work.fingerprint() && request.mark === work.stamp();
   if ((request.isTakenBack === true) !== work.isTakenBack()) return false;
   if ((request.owesReport === true) !== work.owesReport()) return false;
-  return hasSamePolicy && request.push === push && request.reported === work.lastReported();
+  return (
+    hasSamePolicy &&
+    request.download === work.download() &&
+    request.push === push &&
+    request.reported === work.lastReported()
+  );
 }

@@ -9,11 +9,14 @@
  *     v the last one fails
  *   told to wait, or a break after an answer --pause--> asking
  *   refused, silent, out of patience --> asking the next bolt --its own has the file, or makes progress--> asking that
+ *
+ * An own bolt that refuses a file usually has a newer catalog. So the agent checks in, and the file fails only after that.
  */
 import { sha256Hex } from "../kernel/digest.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import { newWindow, notePart, transferLimits, windowSize, type PartWindow } from "../kernel/transfer.ts";
 import type { AgentReply } from "../fleet-model/agent.ts";
+import type { AwaitedFile } from "../fleet-model/run.ts";
 import { fileLimits } from "../policy/file-source.ts";
 import type { FileSource } from "../policy/resource.ts";
 
@@ -53,6 +56,12 @@ export interface DownloadPorts {
   readonly bolts: readonly ((request: PartRequest, done: (outcome: PartOutcome) => void) => void)[];
   nowMs(): number;
   after(delayMs: number, action: () => void): void;
+  /** The agent whose run waits for the files. Any of these calls may lead to `cancel`. */
+  readonly agent?: {
+    onAwaiting(file: AwaitedFile | null): void;
+    checkIn(): void;
+    isInContact(): boolean;
+  };
   /** The own bolt has just answered another request, so a first failure is only a break. */
   readonly isOwnUp?: boolean;
   /** Only the simulator has shorter parts. */
@@ -124,12 +133,13 @@ export class Downloads {
   readonly #partBytes: number;
   #job: Job | null = null;
   #unfinished: PartialFile | null = null;
-  readonly #earlier: PartialFile | null;
+  #earlier: PartialFile | null;
   /** The small files that were asked for ahead, by digest; null until the outcome has come. */
   #ahead = new Map<string, PartOutcome | null>();
   /** When the own bolt is next asked while another has the turn; infinite while it is being asked. */
   #lookBackAtMs = 0;
   #isCancelled = false;
+  #hasCheckedIn = false;
 
   /** `earlier` is what `unfinished` has given after the run before. */
   constructor(ports: DownloadPorts, earlier: PartialFile | null = null) {
@@ -150,15 +160,20 @@ export class Downloads {
     }));
   }
 
-  /** The parts of the first file that has broken off in this run. Only one is kept, which bounds the memory. */
+  /**
+   * The parts of the first file that has broken off in this run. Only one is kept, which bounds the memory. A run that has
+   * ended early may not have come to the file of the run before, which then stays if more of it is here.
+   */
   unfinished(): PartialFile | null {
-    return this.#unfinished;
+    const earlier = this.#isCancelled ? this.#earlier : null;
+    return (earlier?.held.size ?? 0) > (this.#unfinished?.held.size ?? 0) ? earlier : this.#unfinished;
   }
 
   /** Downloads one file; the next may be asked for once `done` is called. `following` are those likely to be next. */
   fetch(file: FileSource, following: Iterable<FileSource>, done: (outcome: DownloadOutcome) => void): void {
     const partial = [this.#unfinished, this.#earlier].find((one) => one?.digest === file.digest) ?? null;
     if (partial === this.#unfinished) this.#unfinished = null;
+    if (partial === this.#earlier) this.#earlier = null;
     const job: Job = {
       file,
       done,
@@ -172,9 +187,16 @@ export class Downloads {
     };
     this.#job = job;
     if (this.#isCancelled) return this.cancel();
+    this.#showProgress(job);
+    if (job !== this.#job) return;
     if (this.#ahead.has(file.digest)) return this.#takeAhead(job);
     this.#advance(job);
     if (job === this.#job && file.size <= this.#partBytes) this.#askAhead(job, following);
+  }
+
+  #showProgress({ file: { path, size }, partial }: Job): void {
+    const heldBytes = Math.min(size, (partial?.held.size ?? 0) * this.#partBytes);
+    this.#ports.agent?.onAwaiting({ name: path, heldBytes, sizeBytes: size });
   }
 
   /** Saves many small files their round trips. Whatever goes wrong with one of them, it is asked for again in its turn. */
@@ -201,7 +223,7 @@ export class Downloads {
     this.#ahead.delete(digest);
     const source = this.#sourceOf(job);
     if (source !== undefined && outcome.type === "refused" && isOfOtherPolicy(outcome.refusal))
-      job.refusals.set(source, outcome.refusal);
+      this.#onRefusal(job, source, outcome.refusal);
     if (outcome.type !== "file-part" || sha256Hex(outcome.bytes) !== digest) this.#advance(job);
     else this.#end(job, { type: "whole", bytes: outcome.bytes });
   }
@@ -229,6 +251,8 @@ export class Downloads {
   #advance(job: Job): void {
     if (job !== this.#job || job.isPaused) return;
     if (job.left.length === 0 && job.open === 0) return this.#verify(job);
+    this.#showProgress(job);
+    if (job !== this.#job) return;
     const source = this.#sourceOf(job);
     if (source === undefined) return job.open > 0 ? undefined : this.#giveUp(job);
     const size = windowSize(source.window, this.#ports.nowMs(), Math.floor(source.partsMax));
@@ -270,8 +294,15 @@ export class Downloads {
     if (outcome.type === "wait" || outcome.type === "busy") {
       if (source.parts === asked.partsBefore) this.#onWait(job, source, outcome, asked.isAlone);
     } else if (outcome.type === "silent") this.#onSilence(job, source, outcome);
-    else job.refusals.set(source, outcome.type === "refused" ? outcome.refusal : damaged);
+    else this.#onRefusal(job, source, outcome.type === "refused" ? outcome.refusal : damaged);
     this.#advance(job);
+  }
+
+  #onRefusal(job: Job, source: Source, refusal: Refusal): void {
+    job.refusals.set(source, refusal);
+    if (this.#hasCheckedIn || source !== this.#sources[0] || !isOfOtherPolicy(refusal)) return;
+    this.#hasCheckedIn = true;
+    this.#ports.agent?.checkIn();
   }
 
   #isPart(outcome: PartOutcome, { size }: FileSource, from: number): outcome is Outcome<"file-part"> {
@@ -363,6 +394,7 @@ export class Downloads {
   #giveUp(job: Job): void {
     const [own, ...others] = this.#sources;
     if (own !== undefined && isOfOtherPolicy(job.refusals.get(own))) {
+      if (this.#ports.agent?.isInContact() === true) return this.#pause(job, pauseMsMin);
       for (const other of others)
         if (isOfOtherPolicy(job.refusals.get(other))) other.givenUp = job.refusals.get(other) ?? null;
     }
@@ -380,6 +412,7 @@ export class Downloads {
   #end(job: Job, outcome: DownloadOutcome): void {
     this.#job = null;
     this.#unfinished ??= job.partial;
+    this.#ports.agent?.onAwaiting(null);
     job.done(outcome);
   }
 }

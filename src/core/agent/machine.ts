@@ -5,7 +5,7 @@
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import type { Micros } from "../kernel/time.ts";
 import type { AgentReply, AgentRequest, VersionStamp } from "../fleet-model/agent.ts";
-import type { AppliedRun, Run, RunTrigger } from "../fleet-model/run.ts";
+import type { AppliedRun, AwaitedFile, Run, RunTrigger } from "../fleet-model/run.ts";
 import type { Catalog } from "../policy/live.ts";
 import type {
   BoltEndpoint,
@@ -147,6 +147,8 @@ export type AgentInput =
   | { readonly type: "pushed" }
   /** A bolt has answered a request of the run for a part of a file. */
   | { readonly type: "downloading" }
+  /** The run begins to wait for a file, has more of it, or with null waits no longer. */
+  | { readonly type: "awaiting"; readonly file: AwaitedFile | null; readonly canResume: boolean }
   /** The connection to its owner, over which pushes come, is gone. */
   | { readonly type: "disconnected" };
 
@@ -187,6 +189,8 @@ export type AgentEffect =
   | { readonly type: "disconnect" }
   /** The run under way is of a withdrawn version: it ends before its next resource, and `applied` follows as usual. */
   | { readonly type: "end-run" }
+  /** The run waits for a file, and ends for a newer catalog. `applied` follows, and the next run reports its changes. */
+  | { readonly type: "give-way" }
   /** The agent has refused its bolt's policy and keeps the one it has; null when it no longer refuses any. */
   | { readonly type: "policy-refused"; readonly refused: RefusedPolicy | null }
   | { readonly type: "note"; readonly what: string; readonly detail: string };

@@ -4,6 +4,7 @@
  *
  *   idle --begin--> applying --applied--> idle        policy or push meanwhile: once more afterwards
  *            applying --its version is withdrawn--> told to end before its next resource
+ *            applying --it waits for a file, and a newer catalog is due--> gives way, unreported unless it has failed
  *   a policy that it cannot read --> it goes on with the one it holds, and every run says so (SK-5)
  *   an older one from a bolt of 0.1.0 --> the same, until an operator pushes (going-back.ts)
  *   its first run fails --> first-run.ts has it repeated soon
@@ -12,10 +13,22 @@
  *        --no answer in time--> idle                  unless the start follows an unfinished run (EV-15)
  */
 import { codedLine } from "../kernel/refusal.ts";
+import { cover } from "../kernel/coverage.ts";
 import { extended } from "../kernel/collections.ts";
 import { after, micros, ofMs, toMs, type Micros } from "../kernel/time.ts";
 import { Malformed } from "../kernel/bytes.ts";
-import { refusalId, withFailure, type AppliedRun, type Run, type RunTrigger } from "../fleet-model/run.ts";
+import {
+  isFailing,
+  refusalId,
+  runLimits,
+  statusOfRun,
+  withFailure,
+  type AppliedRun,
+  type AwaitedFile,
+  type Run,
+  type RunDownload,
+  type RunTrigger,
+} from "../fleet-model/run.ts";
 import type { RowId } from "../kernel/id.ts";
 import { decodeCatalog } from "../policy/codec.ts";
 import { signedPause } from "../policy/signing.ts";
@@ -30,6 +43,18 @@ type PolicyReply = Extract<Served, { type: "policy" }>;
 
 /** Length of the queue of runs to report; the oldest are dropped (EV-8). */
 export const queueMax = 20;
+
+/** A run that still downloads so long after its first wait for a file is shown to the bolt, by one more check-in. */
+const shownAfter = ofMs(5_000);
+
+/** What is known of a run since it has first waited for a file. */
+interface Waiting {
+  /** Undefined between two files. */
+  download: RunDownload | undefined;
+  canResume: boolean;
+  /** Null once it has been shown. */
+  showAt: Micros | null;
+}
 
 /** Shared by all agents with nothing to report. */
 const noRuns: readonly Run[] = [];
@@ -55,6 +80,9 @@ export class Work {
   #applying: HeldPolicy | null = null;
   /** Whether that run takes a version back. */
   #isUndoing = false;
+  #waiting: Waiting | null = null;
+  /** How that run was told to end early. */
+  #ending: "end-run" | "give-way" | null = null;
   /** The trigger of the next run, which begins as soon as none is under way. */
   #trigger: RunTrigger | null = null;
   /** Begin and end of the last run; null before the first. */
@@ -177,7 +205,7 @@ export class Work {
     const older = whyOlder(reply, this.#stamp, genesis);
     if (older !== null && !this.#isOrderedBack(reply)) return this.#refuse(older);
     const effects = this.onPolicy({ version: reply.version, catalog: reply.catalog }, reply.mark, reply);
-    return this.#isRunning(reply.withdrawn ?? []) ? [...effects, { type: "end-run" }] : effects;
+    return this.#isRunning(reply.withdrawn ?? []) ? [...effects, this.#end("end-run")] : effects;
   }
 
   /** A push counts as an order only if its operator can know of the refusal. Without a catalog, no run reports that. */
@@ -235,6 +263,47 @@ export class Work {
     return guard.saved === saved ? noEffects : [this.#keep()];
   }
 
+  /** The file that the run under way waits for. */
+  download(): RunDownload | undefined {
+    return this.#waiting?.download;
+  }
+
+  onAwaiting(file: AwaitedFile | null, canResume: boolean, now: Micros): readonly AgentEffect[] {
+    if (this.#applying === null) return noEffects;
+    const policyVersion = this.#applying.version;
+    const download =
+      file === null ? undefined : { ...file, name: file.name.slice(0, runLimits.idBytes), policyVersion };
+    this.#waiting = {
+      download,
+      canResume,
+      showAt: this.#waiting === null ? after(now, shownAfter) : this.#waiting.showAt,
+    };
+    return this.giveWayIfDue(now);
+  }
+
+  /** True once in a run, when it has downloaded for a while. */
+  wantsDownloadShown(now: Micros): boolean {
+    const waiting = this.#ending === null ? this.#waiting : null;
+    if (waiting?.download === undefined || now < (waiting.showAt ?? Infinity)) return false;
+    waiting.showAt = null;
+    return true;
+  }
+
+  /** Ends a run that waits for a file, if another catalog would be applied at once (FI-14). */
+  giveWayIfDue(now: Micros): readonly AgentEffect[] {
+    if (this.#waiting?.download === undefined || !this.#waiting.canResume) return noEffects;
+    if (this.#ending !== null || this.#isUndoing || now < this.pausedUntil) return noEffects;
+    const next = this.#target()?.catalog ?? null;
+    if (next === null || next.fingerprint === this.#applying?.catalog?.fingerprint) return noEffects;
+    cover("a run that waited for a file gave way");
+    return [this.#end("give-way")];
+  }
+
+  #end(type: "end-run" | "give-way"): AgentEffect {
+    this.#ending ??= type;
+    return { type };
+  }
+
   /** Whether the guard wants all bolts asked in a row. */
   wantsAllAsked(): boolean {
     return this.#guard?.wantsAllAsked() === true && !this.isLeaving;
@@ -254,7 +323,7 @@ export class Work {
       : "the version was not why no bolt answered, so it is taken again";
     const note = { type: "note", what, detail: `version ${this.#policy.version}` } as const;
     // A run may hang for want of the network.
-    return [this.#keep(), note, ...(guard.isTrialDue() && this.isApplying() ? [{ type: "end-run" } as const] : [])];
+    return [this.#keep(), note, ...(guard.isTrialDue() && this.isApplying() ? [this.#end("end-run")] : [])];
   }
 
   /** Whether the guard has to know if the machine can still open a connection. */
@@ -394,14 +463,18 @@ export class Work {
 
   /** A run has ended: it is queued when its result is news to the bolt. */
   onApplied(result: AppliedRun, now: Micros): AgentEffect[] {
+    const hasGivenWay = this.#ending === "give-way";
     const refused = this.#refused ?? this.#takenBack();
     const guarded = this.#guard?.saved;
-    const judged = this.#guard === null ? result : this.#guardRun(this.#guard, result);
+    const judged = this.#guard === null || hasGivenWay ? result : this.#guardRun(this.#guard, result);
     const applied = refused === null ? judged : withRefusal(judged, refused);
-    this.#applying = null;
+    this.#applying = this.#waiting = this.#ending = null;
     this.#isUndoing = false;
     this.#unfinished = 0;
     this.#endedAt = now;
+    // Whoever has pushed this run waits for the one that takes its place.
+    if (hasGivenWay && result.trigger === "push") this.requestRun("push");
+    if (hasGivenWay && !isFailing(statusOfRun(result))) return [];
     this.#firstRun &&= firstRunAfter(this.#firstRun, result, guarded !== undefined, now);
     const isNews = isWorthReporting(applied, this.#queue.at(-1) ?? this.#last);
     if (isNews) this.#queue = [...this.#queue, extended(applied, { number: this.#highest() + 1 })].slice(-queueMax);

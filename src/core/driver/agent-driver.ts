@@ -14,7 +14,7 @@ import type {
   SavedWork,
 } from "../agent/machine.ts";
 import type { AgentRequest } from "../fleet-model/agent.ts";
-import type { AppliedRun } from "../fleet-model/run.ts";
+import type { AppliedRun, AwaitedFile } from "../fleet-model/run.ts";
 import type { BoltEndpoint, AdoptionRequest } from "../fleet-model/statement.ts";
 import { assertNever } from "../kernel/assert.ts";
 import type { Micros } from "../kernel/time.ts";
@@ -52,6 +52,8 @@ export interface AgentPorts {
   apply(request: ApplyRequest): void;
   /** Ends the current run before its next resource. */
   endRun?(): void;
+  /** Ends the current run, which waits for a file. The next run reports its changes, unless it has a failure. */
+  giveWay?(): void;
   /** Closes the connection to the owner, without a call of `onDisconnected`. */
   disconnect?(): void;
   /** Reports that the bolt serves a policy that this agent cannot read, or with null that this has ended. */
@@ -118,6 +120,11 @@ export class AgentDriver extends PausingAgent {
   /** A bolt has answered a request of the run for a part of a file. */
   onDownloading(): void {
     this.#feed(downloading);
+  }
+
+  /** `canResume`: a later run would go on with this download, so this one may give way. */
+  onAwaiting(file: AwaitedFile | null, canResume: boolean): void {
+    this.#feed({ type: "awaiting", file, canResume });
   }
 
   /** The connection to the bolt was lost while no request was open on it. */
@@ -197,6 +204,8 @@ export class AgentDriver extends PausingAgent {
         return ports.apply(effect);
       case "end-run":
         return ports.endRun?.();
+      case "give-way":
+        return ports.giveWay?.();
       case "disconnect":
         return ports.disconnect?.();
       case "policy-refused":

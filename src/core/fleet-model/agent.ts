@@ -11,7 +11,7 @@ import type { DryRunCatalog, DryRunQuestion } from "./dry-run.ts";
 import { hindrances, type Hindrance, type UpgradeOffer, type UpgradeProgress } from "./upgrade.ts";
 import type { PackedFacts } from "./packed-facts.ts";
 import type { Placement } from "./placement.ts";
-import type { Run } from "./run.ts";
+import type { Run, RunDownload } from "./run.ts";
 import type {
   Endpoint,
   SignedAssignment,
@@ -79,6 +79,8 @@ export type AgentRequest =
       readonly isTakenBack?: true;
       /** It is guarded, and has a run that it could not report yet. */
       readonly owesReport?: true;
+      /** Its run waits for a file. */
+      readonly download?: RunDownload;
       /** An ephemeral machine signs off. A bolt of 0.2.0 does not see this, and serves it. */
       readonly isLeaving?: true;
       /** Number of the last reported run; 0 before any. */

@@ -70,6 +70,7 @@ export interface CheckInDetails extends Pick<CheckIn, "fingerprint" | "reported"
   readonly software?: Software | undefined;
   readonly holds?: CheckIn["holds"] | undefined;
   readonly facts?: CheckIn["facts"] | undefined;
+  readonly download?: CheckIn["download"] | undefined;
 }
 
 /** A served machine as its bolt has it on record. */

@@ -54,6 +54,20 @@ export interface Run {
 /** A run without its number, which the agent's core adds when it reports the run. */
 export type AppliedRun = Omit<Run, "number">;
 
+/** The file that a run waits for. */
+export interface AwaitedFile {
+  /** Its path in the policy's folder, or its URL; untrusted text, shown escaped. */
+  readonly name: string;
+  readonly heldBytes: number;
+  /** Null if a web server has not said. */
+  readonly sizeBytes: number | null;
+}
+
+/** A run under way that waits for a file. */
+export interface RunDownload extends AwaitedFile {
+  readonly policyVersion: number;
+}
+
 export const runLimits = {
   outcomes: 200,
   idBytes: 512,

@@ -7,7 +7,7 @@ import type { FleetVersion } from "../fleet-model/fleet-history.ts";
 import type { FleetKey, FleetRow, Reachability } from "../fleet-model/fleet-row.ts";
 import type { CommonFact, FactValues, PackedFacts, OwnNames } from "../fleet-model/packed-facts.ts";
 import type { PolicyState, PolicyStateCounts } from "../fleet-model/policy-state.ts";
-import type { Drift, EnvoyStatus } from "../fleet-model/run.ts";
+import type { Drift, EnvoyStatus, RunDownload } from "../fleet-model/run.ts";
 import type { PlacedBy } from "../fleet-model/record.ts";
 import type { Software } from "../fleet-model/agent.ts";
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
@@ -183,6 +183,8 @@ export interface EnvoyDetail {
   /** The software of its agent; absent while unknown. */
   readonly agent?: Software | undefined;
   readonly facts?: PackedFacts | undefined;
+  /** What its run waited for at `seenMs`. Only its own bolt knows. */
+  readonly download?: RunDownload | undefined;
 }
 
 /** The source of answers: replicas held here, or a fan-out to all bolts. */

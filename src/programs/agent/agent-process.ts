@@ -16,7 +16,7 @@ import {
   travelsOnStream,
 } from "../../core/fleet-model/agent.ts";
 import { requestMs } from "../../core/agent/delays.ts";
-import type { AppliedRun } from "../../core/fleet-model/run.ts";
+import { isFailing, statusOfRun, type AppliedRun, type AwaitedFile } from "../../core/fleet-model/run.ts";
 import type { BoltEndpoint } from "../../core/fleet-model/statement.ts";
 import type { AgentBoot, AgentOutcome, RefusedPolicy, SavedEnrollment, SavedWork } from "../../core/agent/machine.ts";
 import { AgentDriver, type AgentPorts, type ApplyRequest } from "../../core/driver/agent-driver.ts";
@@ -29,6 +29,7 @@ import { decodeAgentReply, sealAgentRequest } from "../../core/wire/agent-frames
 import type { Signer, Verifier } from "../../core/wire/signatures.ts";
 import type { AuthorsGate } from "./authors/gate.ts";
 import type { Pause } from "../../core/roster/pause-rows.ts";
+import { GaveWay, hasGivenWay } from "./resources/commands/program-result.ts";
 
 /** A request to one bolt, encoded. */
 export interface BoltRequest {
@@ -76,7 +77,7 @@ export interface AgentHost {
   readonly facts?: AgentPorts["facts"];
   /** Records the policy that the agent has refused, for `vigo status`. */
   saveRefusedPolicy(refused: RefusedPolicy | null): void;
-  /** `withdrawn` aborts when a rollback has withdrawn the version. */
+  /** `withdrawn` aborts when a rollback has withdrawn the version, or with `GaveWay`. */
   apply(options: ApplyRequest & { readonly withdrawn: AbortSignal }): Promise<ApplyOutcome>;
   readonly log: Log;
 }
@@ -94,7 +95,7 @@ export interface AgentProcessOptions {
   readonly hindrance?: Hindrance | undefined;
   /** Called after each input, with the reply if it was one. */
   readonly onStep: (reply: AgentReply | null) => void;
-  /** Called before `onStep`, once the result of the run is on disk. */
+  /** Called before `onStep`, once the result of the run is on disk; not for a run that gave way and is not reported. */
   readonly onApplied: (applied: AppliedRun) => void;
   /** The disk refuses state that must be saved: the agent cannot go on. */
   readonly onFailed: (caught: Error) => void;
@@ -116,8 +117,10 @@ export class AgentProcess {
   readonly #driver: AgentDriver;
   #timer: NodeJS.Timeout | null = null;
   #applying: Promise<void> | null = null;
-  /** Aborts the newest run when a rollback withdraws its version. */
+  /** Ends the newest run early. */
   #withdrawal: AbortController | null = null;
+  /** The last run that gave way without a failure. */
+  #unreported: AppliedRun | null = null;
   #isStopped = false;
   #hasSent = false;
   #policy: SavedWork["policy"];
@@ -142,7 +145,7 @@ export class AgentProcess {
   /** Its bolt asks it to check in. */
   onPush(): void {
     this.#options.host.log.info("asked to apply policy: checking in now");
-    this.#run(() => this.#driver.onPush());
+    this.checkIn();
   }
 
   /** The connection to its bolt is lost, and no request was open on it. */
@@ -152,6 +155,19 @@ export class AgentProcess {
 
   onDownloading(): void {
     if (!this.#isStopped) this.#run(() => this.#driver.onDownloading());
+  }
+
+  /** The run begins to wait for a file, has more of it, or with null waits no longer. */
+  onAwaiting(file: AwaitedFile | null, canResume: boolean): void {
+    if (!this.#isStopped) this.#run(() => this.#driver.onAwaiting(file, canResume));
+  }
+
+  checkIn(): void {
+    this.#run(() => this.#driver.onPush());
+  }
+
+  isInContact(): boolean {
+    return !this.#isStopped && this.#driver.isInContact();
   }
 
   isSettled(): boolean {
@@ -210,11 +226,12 @@ export class AgentProcess {
       savePauses: (pauses, isRunning) => host.savePauses?.(pauses, isRunning),
       apply: (options) => this.#apply(options),
       endRun: () => this.#endRun(),
+      giveWay: () => this.#giveWay(),
       disconnect: () => host.disconnect?.(),
       onPolicyRefused: (refused) => this.#onPolicyRefused(refused),
       note: (what, detail) => host.log.warn(what, { detail }),
       onStep: (input) => {
-        if (input.type === "applied") onApplied(input.applied);
+        if (input.type === "applied" && input.applied !== this.#unreported) onApplied(input.applied);
         onStep(input.type === "reply" && input.outcome.ok ? input.outcome.reply : null);
       },
       wake: (at) => this.#wake(at),
@@ -266,16 +283,22 @@ export class AgentProcess {
     this.#withdrawal?.abort();
   }
 
+  #giveWay(): void {
+    this.#options.host.log.info("a newer version has come; the run that waits for a file gives way to it");
+    this.#withdrawal?.abort(new GaveWay());
+  }
+
   #apply({ catalog, version, trigger, guard }: ApplyRequest): void {
     if (this.#isStopped) return;
     this.#withdrawal = new AbortController();
     const request = { catalog, version, trigger, ...(guard && { guard }), withdrawn: this.#withdrawal.signal };
     this.#applying = this.#options.host.apply(request).then(({ applied, endsAgent }) => {
       this.#applying = null;
+      if (hasGivenWay(request.withdrawn) && !isFailing(statusOfRun(applied))) this.#unreported = applied;
       this.#run(() => this.#driver.onApplied(applied, endsAgent));
       // The run is about to restart or stop the agent, and has to be reported first. Just after a start no check-in may
       // be due yet, so one is triggered as if the bolt had pushed.
-      if (endsAgent && !this.#hasSent) this.#run(() => this.#driver.onPush());
+      if (endsAgent && !this.#hasSent) this.checkIn();
     });
   }
 

@@ -38,11 +38,13 @@ export class ApplyReport {
   readonly #counts: Record<ResourceResult, number> = { ok: 0, changed: 0, failed: 0, skipped: 0 };
   readonly #outcomes: ResourceOutcome[] = [];
   readonly #places = new Map<string, number>();
+  /** The ids of the resources that are ok without a remark. */
+  readonly #plain = new Set<string>();
 
   add(id: string, result: ResourceResult, detail: string): void {
     this.#counts[result]++;
     const listed = listedAs(result, detail);
-    if (listed === null) return;
+    if (listed === null) return void this.#plain.add(id);
     this.#places.set(id, this.#outcomes.length);
     this.#outcomes.push({ id: cutBytes(id, runLimits.idBytes), result: listed, detail });
   }
@@ -63,6 +65,23 @@ export class ApplyReport {
     const at = this.#places.get(id) ?? this.#outcomes.length;
     const outcome = this.#outcomes[at];
     if (outcome?.result === "changed") this.#outcomes[at] = { ...outcome, detail: `${outcome.detail}; ${text}` };
+  }
+
+  /** Adds a change by an earlier run. A resource that this run has failed or skipped is then listed twice. */
+  addEarlierChange(id: string, detail: string): void {
+    const at = this.#places.get(id) ?? this.#outcomes.length;
+    const outcome = this.#outcomes[at];
+    if (outcome?.result === "changed") {
+      this.#outcomes[at] = { ...outcome, detail: cutBytes(`${detail}; then ${outcome.detail}`, runLimits.detailBytes) };
+      return;
+    }
+    if (outcome === undefined && this.#plain.delete(id)) this.#counts.ok--;
+    if (this.#counts.changed < runLimits.resources) this.add(id, "changed", detail);
+  }
+
+  /** All changes, also those that do not fit into a report. */
+  changes(): readonly Pick<ResourceOutcome, "id" | "detail">[] {
+    return this.#outcomes.flatMap(({ id, result, detail }) => (result === "changed" ? { id, detail } : []));
   }
 
   counts(): RunCounts {

@@ -25,6 +25,7 @@ import { hidePrivateKeys } from "../../core/policy/private-keys.ts";
 import { resourceId, pathOrName, type Resource } from "../../core/policy/resource.ts";
 import { ApplyReport, cutBytes, type Verdict } from "./apply-report.ts";
 import { fillOrStop } from "./apply-values.ts";
+import { carryChanges } from "./carried-changes.ts";
 import { Forecast } from "./dry-run/forecast.ts";
 import { FollowUps } from "./follow-ups.ts";
 import { Keeping, type KeepingOptions } from "./keeping.ts";
@@ -36,7 +37,7 @@ import { Undoing, type UndoingOptions } from "./undoing.ts";
 import { Accounts } from "./resources/accounts/accounts.ts";
 import { Apt } from "./resources/packages/apt.ts";
 import { PackageBatches } from "./resources/packages/package-batches.ts";
-import { LongJob, rolledBackText, StillRunning } from "./resources/commands/program-result.ts";
+import { earlyEndOf, GaveWay, hasGivenWay, LongJob, StillRunning } from "./resources/commands/program-result.ts";
 import { changeResource, checkResource, isRefreshable } from "./resources/behaviors.ts";
 import { PendingRefreshes, type RefreshStore } from "./resources/pending-refreshes.ts";
 import { FileTree } from "./resources/files/file-tree.ts";
@@ -79,6 +80,8 @@ export interface ApplyOptions extends Pick<JobOptions, "uptime"> {
   readonly defer: (step: DeferredStep) => void;
   /** Fetches the files that resources name by `source`; a dry run fetches none. */
   readonly download?: Download;
+  /** Follows a download from a URL; null at its end. */
+  readonly onFetching?: ResourceContext["downloads"]["onFetching"];
   /** Without this option, resources that undo each other are not detected. */
   readonly undoing?: UndoingOptions;
   /** What the run does for the machine's guard. Without this option, what earlier runs have kept is not touched. */
@@ -129,6 +132,19 @@ const sliceMs = 20;
  */
 export async function apply(resources: readonly Resource[], options: ApplyOptions): Promise<ApplyResult> {
   const report = new ApplyReport();
+  const error = await applyInto(report, resources, options);
+  const { stateFolder, dryRun, local, withdrawn } = options;
+  if (stateFolder !== null && !dryRun && local === undefined)
+    carryChanges(report, stateFolder, hasGivenWay(withdrawn) && error === null && report.counts().failed === 0);
+  return { counts: report.counts(), outcomes: report.outcomes(), error };
+}
+
+/** Returns the error that has ended the run, or null. */
+async function applyInto(
+  report: ApplyReport,
+  resources: readonly Resource[],
+  options: ApplyOptions,
+): Promise<string | null> {
   let tree: FileTree | undefined;
   try {
     const refreshes = PendingRefreshes.load(options.refreshes, options.dryRun);
@@ -170,10 +186,9 @@ export async function apply(resources: readonly Resource[], options: ApplyOption
     if (stop !== null) throw stop;
     run.finish(report);
     if (isWhole) refreshes.keepOnly([...ordered.map(resourceId), daemonReloadId]);
-    return { counts: report.counts(), outcomes: report.outcomes(), error: null };
+    return null;
   } catch (caught) {
-    const error = cutBytes(refusalLine(refusalOf(options.root ?? "/", caught)), runLimits.errorBytes);
-    return { counts: report.counts(), outcomes: report.outcomes(), error };
+    return cutBytes(refusalLine(refusalOf(options.root ?? "/", caught)), runLimits.errorBytes);
   } finally {
     tree?.release();
   }
@@ -221,7 +236,7 @@ class ApplyRun {
     if (!options.dryRun) secrets.save();
     const unchecked = new UncheckedFiles(tree, options.stateFolder);
     const accounts = new Accounts(run, options);
-    const downloads = { folder: options.stateFolder, cancel: options.cancel };
+    const downloads = { folder: options.stateFolder, cancel: options.cancel, onFetching: options.onFetching };
     const { hasSystemd = existsSync("/run/systemd/system"), withdrawn } = options;
     const apt = new Apt(run, { withdrawn });
     const values = new Map<string, string>(Object.entries(options.values));
@@ -369,7 +384,8 @@ class ApplyRun {
 
   #skipped({ dependsOn }: Resource): Verdict | null {
     if (this.#options.cancel?.aborted === true) return { result: "skipped", detail: agentStopsText };
-    if (this.#options.withdrawn?.aborted === true) return { result: "skipped", detail: rolledBackText };
+    const { withdrawn } = this.#options;
+    if (withdrawn?.aborted === true) return { result: "skipped", detail: earlyEndOf(withdrawn).message };
     for (const id of dependsOn) {
       const result = this.#results.get(id);
       if (result === "failed") return { result: "skipped", detail: `${dependsOnText} ${id}, which failed` };
@@ -437,7 +453,8 @@ class ApplyRun {
       if (caught instanceof LongJob && mayRefresh) this.#refreshes.remove(id);
       // A mount that is still running may yet succeed.
       if (!(caught instanceof StillRunning) || check.mountChange === undefined) this.#keeping?.forgetUnchanged();
-      // Its notifications stay pending: the next run finds it changed.
+      if (caught instanceof GaveWay) this.#refreshes.withdraw(added);
+      // Otherwise its notifications stay pending: the next run finds it changed.
       if (caught instanceof StillRunning) return { result: "skipped", detail: caught.message };
       const verdict = this.#failed(resource, caught);
       // It may have changed before it failed. Its notifications are dropped only if it still differs.

@@ -16,6 +16,7 @@ import type { Resource } from "../../core/policy/resource.ts";
 import { refusalLine } from "./resources/resource-refusal.ts";
 import type { Facts } from "../../core/policy/facts.ts";
 import { memoized } from "../../core/kernel/collections.ts";
+import { hasGivenWay } from "./resources/commands/program-result.ts";
 
 /** The machine that catalogs are applied to. */
 export interface RunTarget {
@@ -29,7 +30,16 @@ export interface RunTarget {
 
 export interface CatalogRunOptions extends Pick<
   ApplyOptions,
-  "dryRun" | "isRemote" | "shutdown" | "cancel" | "withdrawn" | "defer" | "onResult" | "download" | "local"
+  | "dryRun"
+  | "isRemote"
+  | "shutdown"
+  | "cancel"
+  | "withdrawn"
+  | "defer"
+  | "onResult"
+  | "download"
+  | "onFetching"
+  | "local"
 > {
   readonly catalog: Catalog;
   /** By default those of the machine. */
@@ -81,7 +91,7 @@ export async function runCatalog(
   const tookMs = Math.min(runLimits.tookMs, Math.round(performance.now() - startedAt));
   const run = { trigger, fingerprint: catalog.fingerprint, policyVersion: version, startedMs, tookMs, ...result };
   // A withdrawn run that only skipped resources would otherwise look converged.
-  const isPartial = options.withdrawn?.aborted === true && result.counts.skipped > 0;
+  const isPartial = options.withdrawn?.aborted === true && !hasGivenWay(options.withdrawn) && result.counts.skipped > 0;
   return isPartial ? withFailure(run, "policy", refusalLine(versionWithdrawn)) : run;
 }
 

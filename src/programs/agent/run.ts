@@ -87,9 +87,9 @@ async function runUntilStopped(options: RunOptions, atStart: RunTarget, log: Log
       deferred = [];
       const defer = (step: DeferredStep): void => void deferred.push(step);
       const signals = { shutdown: shutdown.signal, cancel: cancel.signal };
-      const download = agent.downloader(shutdown.signal, request.withdrawn);
+      const downloads = agent.downloader(request.version, shutdown.signal, request.withdrawn);
       const { guard = null } = request;
-      const order = { ...request, guard, dryRun: false, ...signals, defer, download };
+      const order = { ...request, guard, dryRun: false, ...signals, defer, ...downloads };
       const applied = await dryRuns.inTurn(() =>
         runCatalog(machine, order, gate.whyNotApplied(request, machine.hostname)),
       );

@@ -2,7 +2,7 @@
  * The part that `vigo enroll` and `vigo run` share: opens state directory and key, starts the core over real
  * connections, and stops everything in order. Each command decides itself how long the agent runs.
  */
-import { withFailure, type AppliedRun } from "../../core/fleet-model/run.ts";
+import { withFailure, type AppliedRun, type AwaitedFile } from "../../core/fleet-model/run.ts";
 import type { Hindrance } from "../../core/fleet-model/upgrade.ts";
 import type { AgentReply } from "../../core/fleet-model/agent.ts";
 import type { AgentBoot, EnrollmentSettings, ProvenBolts, RefusedPolicy, SavedWork } from "../../core/agent/machine.ts";
@@ -25,6 +25,8 @@ import { gatherFacts } from "./machine-facts.ts";
 import { provenBoltsIn } from "./proven-bolts.ts";
 import { termsText } from "../../adapters/wording/pause-text.ts";
 import { byClock, type Pause } from "../../core/roster/pause-rows.ts";
+import type { ApplyOptions } from "./apply.ts";
+import { DownloadNote } from "./download-note.ts";
 
 /** Connections to bolts. */
 export interface Connections {
@@ -77,8 +79,15 @@ export interface AgentOptions {
 export interface RunningAgent {
   readonly envoy: EnvoyId;
   readonly process: AgentProcess;
-  /** Fetches the sources of one run, until either signal aborts. It goes on with a file that the run before has left. */
-  downloader(shutdown: AbortSignal, withdrawn: AbortSignal): Download;
+  /**
+   * Fetches the sources of one run, until either signal aborts, and shows what the run waits for. It goes on with a file
+   * that the run before has left.
+   */
+  downloader(
+    version: number,
+    shutdown: AbortSignal,
+    withdrawn: AbortSignal,
+  ): Pick<ApplyOptions, "download" | "onFetching">;
   /** Resolves when the current run and `others` have ended. The connections stay open until then. */
   stop(others?: Promise<void>): Promise<void>;
 }
@@ -154,7 +163,10 @@ export function startAgent(options: AgentOptions): RunningAgent {
   return {
     envoy,
     process,
-    downloader: downloaderOf(process, { send: (request) => connections.send(request), verifier: signatures }),
+    downloader: downloaderOf(process, new DownloadNote(state, log), {
+      send: (request) => connections.send(request),
+      verifier: signatures,
+    }),
     stop: async (others) => {
       endWatch();
       await process.stop();
@@ -191,20 +203,31 @@ function saveWork(state: StateDir, work: SavedWork): void {
 /** The enrollment is read when the first file is needed: the agent may have been handed over since its run began. */
 function downloaderOf(
   agent: AgentProcess,
+  note: DownloadNote,
   options: Pick<DownloadOptions, "send" | "verifier">,
 ): RunningAgent["downloader"] {
   const onAnswer = (): void => agent.onDownloading();
   let downloads: BoltDownloads | undefined;
-  return (shutdown, withdrawn) => {
+  return (policyVersion, shutdown, withdrawn) => {
     const earlier = downloads?.unfinished() ?? null;
     downloads = undefined;
-    return (source, following) => {
+    const onAwaiting = (file: AwaitedFile | null, canResume: boolean): void => {
+      note.set(file && { ...file, policyVersion });
+      agent.onAwaiting(file, canResume);
+    };
+    const waiting: DownloadOptions["agent"] = {
+      onAwaiting: (file) => onAwaiting(file, true),
+      checkIn: () => agent.checkIn(),
+      isInContact: () => agent.isInContact(),
+    };
+    const ofRun = { ...options, shutdown, withdrawn, earlier, onAnswer, agent: waiting };
+    const download: Download = (source, following) => {
       const place = required(agent.saved(), "an agent without a place applies a policy");
       const { hostname } = place.receipt.message;
-      const endpoints = endpointsFor(place);
-      downloads ??= new BoltDownloads({ ...options, hostname, endpoints, shutdown, withdrawn, earlier, onAnswer });
+      downloads ??= new BoltDownloads({ ...ofRun, hostname, endpoints: endpointsFor(place) });
       return downloads.fetch(source, following);
     };
+    return { download, onFetching: (file) => onAwaiting(file, false) };
   };
 }
 

@@ -12,6 +12,9 @@ import { AuthorsGate } from "./authors/gate.ts";
 import { authorsFacts, authorsStatus, type AuthorsStatus } from "./authors/status.ts";
 import { pauseWord, termsText } from "../../adapters/wording/pause-text.ts";
 import type { Pause } from "../../core/roster/pause-rows.ts";
+import type { RunDownload } from "../../core/fleet-model/run.ts";
+import { downloadText } from "../../adapters/wording/download-text.ts";
+import { notedDownload } from "./download-note.ts";
 
 const formats = ["table", "wide", "json", "jsonl", "yaml", "name"] as const;
 export type StatusFormat = (typeof formats)[number];
@@ -75,6 +78,8 @@ export interface AgentStatus {
   readonly authors?: AuthorsStatus;
   /** Its holds, and the freeze that its bolt last named; left out without any. */
   readonly pauses?: readonly Pause[];
+  /** The file that a run under way waits for; else left out. */
+  readonly download?: RunDownload;
   readonly runsWaiting: number;
   readonly lastRun: {
     readonly number: number;
@@ -93,6 +98,7 @@ function statusOf(state: StateDir, root: string | null): AgentStatus {
   const work = new AuthorsGate(state.folder).restore(state.loadWork());
   const authors = authorsStatus(state.folder);
   const pauses = state.holds.inForce();
+  const download = notedDownload(state);
   const run = work?.queue.at(-1) ?? work?.last ?? null;
   const policy = work?.policy ?? null;
   const guard = work?.guard;
@@ -121,6 +127,7 @@ function statusOf(state: StateDir, root: string | null): AgentStatus {
     ...(isBack && { backOn: guard.before.version }),
     ...(authors.state === "off" ? {} : { authors }),
     ...(pauses.length > 0 && { pauses }),
+    ...(download !== null && { download }),
     runsWaiting: work?.queue.length ?? 0,
     lastRun: run === null ? null : { number: run.number, startedMs: run.startedMs, ...run.counts, error: run.error },
   };
@@ -148,6 +155,7 @@ function tableOf(status: AgentStatus, directory: StateDir, isWide: boolean): str
     ...(status.authors === undefined ? [] : authorsFacts(status.authors)),
     ...(refused === null ? [] : [["refused", refused.why] as const]),
     ...(status.pauses ?? []).map((pause) => [pauseWord(pause), termsText(pause)] as const),
+    ...(status.download === undefined ? [] : [["under way", downloadText(status.download)] as const]),
     ["runs waiting", String(status.runsWaiting)],
     ["last run", lastRun === null ? "-" : runText(lastRun)],
     ["version", status.version],

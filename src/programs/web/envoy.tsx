@@ -23,6 +23,7 @@ import { knownNames } from "../../adapters/wording/machine-text.ts";
 import type { OwnNames } from "../../core/fleet-model/packed-facts.ts";
 import { hasEphemeralForm } from "../../core/pattern/ephemeral.ts";
 import { shownPolicyState } from "../../adapters/wording/applied-text.ts";
+import { downloadText } from "../../adapters/wording/download-text.ts";
 
 const historyRows = 20;
 
@@ -65,6 +66,13 @@ export function EnvoyPage({ id }: { id: string }): JSX.Element {
             and a name of its own:
           </p>
           <Cli>{newKeyCommand}</Cli>
+        </section>
+      )}
+      {current.download !== undefined && (
+        <section class="part">
+          <p>
+            <State shape="moves">Under way:</State> {downloadText(current.download)} when last seen.
+          </p>
         </section>
       )}
       <Pauses of={current.envoy.pauses ?? []} />

@@ -13,7 +13,7 @@ import type { Message, UnknownEnum } from "@bufbuild/protobuf";
  * Describes the file parts.proto.
  */
 export const file_parts: GenFile = /*@__PURE__*/
-  fileDesc("CgtwYXJ0cy5wcm90bxIPdmlnby5zcGFubmVyLnYxIgcKBUVtcHR5IiwKBlNlYWxlZBIPCgdwYXlsb2FkGAEgASgMEhEKCXNpZ25hdHVyZRgCIAEoDCLtAQoHUmVmdXNhbBIMCgRjb2RlGAEgASgJEg8KB21lc3NhZ2UYAiABKAkSEgoFdmFsdWUYAyABKAlIAIgBARIRCgRuZXh0GAQgASgJSAGIAQESGgoNcmV0cnlfYWZ0ZXJfcxgFIAEoDUgCiAEBEikKA3JvdxgGIAEoCzIXLnZpZ28uc3Bhbm5lci52MS5TZWFsZWRIA4gBARIoCgdncm91bmRzGAcgAygLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEIICgZfdmFsdWVCBwoFX25leHRCEAoOX3JldHJ5X2FmdGVyX3NCBgoEX3JvdyI9CglQbGFjZW1lbnQSDQoFZmVuY2UYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoBBINCgVvd25lchgDIAEoDCIrCgtGaWxlUGFydEFzaxIOCgZkaWdlc3QYASABKAwSDAoEZnJvbRgCIAEoDSKKAgoMRHJ5UnVuUmVwb3J0EgoKAm9rGAEgASgNEg8KB2NoYW5nZWQYAiABKA0SDwoHdW5rbm93bhgDIAEoDRIOCgZmYWlsZWQYBCABKA0SDwoHc2tpcHBlZBgFIAEoDRI3CghvdXRjb21lcxgGIAMoCzIlLnZpZ28uc3Bhbm5lci52MS5EcnlSdW5SZXBvcnQuT3V0Y29tZRISCgVlcnJvchgHIAEoCUgAiAEBGlQKB091dGNvbWUSCgoCaWQYASABKAkSLQoGcmVzdWx0GAIgASgOMh0udmlnby5zcGFubmVyLnYxLkRyeVJ1blJlc3VsdBIOCgZkZXRhaWwYAyABKAlCCAoGX2Vycm9yIjgKBUZhY3RzEg4KBmNvbW1vbhgBIAEoDBIRCglhZGRyZXNzZXMYAiABKAwSDAoEaG9zdBgDIAEoDCp9CgxEcnlSdW5SZXN1bHQSGgoWRFJZX1JVTl9SRVNVTFRfQ0hBTkdFRBAAEhkKFURSWV9SVU5fUkVTVUxUX0ZBSUxFRBABEhoKFkRSWV9SVU5fUkVTVUxUX1NLSVBQRUQQAhIaChZEUllfUlVOX1JFU1VMVF9VTktOT1dOEAMqegoMVXBncmFkZVN0YXRlEhkKFVVQR1JBREVfU1RBVEVfU1RBUlRFRBAAEhoKFlVQR1JBREVfU1RBVEVfVVBHUkFERUQQARIYChRVUEdSQURFX1NUQVRFX0ZBSUxFRBACEhkKFVVQR1JBREVfU1RBVEVfU0tJUFBFRBADYgZwcm90bzM");
+  fileDesc("CgtwYXJ0cy5wcm90bxIPdmlnby5zcGFubmVyLnYxIgcKBUVtcHR5IiwKBlNlYWxlZBIPCgdwYXlsb2FkGAEgASgMEhEKCXNpZ25hdHVyZRgCIAEoDCLtAQoHUmVmdXNhbBIMCgRjb2RlGAEgASgJEg8KB21lc3NhZ2UYAiABKAkSEgoFdmFsdWUYAyABKAlIAIgBARIRCgRuZXh0GAQgASgJSAGIAQESGgoNcmV0cnlfYWZ0ZXJfcxgFIAEoDUgCiAEBEikKA3JvdxgGIAEoCzIXLnZpZ28uc3Bhbm5lci52MS5TZWFsZWRIA4gBARIoCgdncm91bmRzGAcgAygLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEIICgZfdmFsdWVCBwoFX25leHRCEAoOX3JldHJ5X2FmdGVyX3NCBgoEX3JvdyI9CglQbGFjZW1lbnQSDQoFZmVuY2UYASABKAQSEgoKZ2VuZXJhdGlvbhgCIAEoBBINCgVvd25lchgDIAEoDCIrCgtGaWxlUGFydEFzaxIOCgZkaWdlc3QYASABKAwSDAoEZnJvbRgCIAEoDSKKAgoMRHJ5UnVuUmVwb3J0EgoKAm9rGAEgASgNEg8KB2NoYW5nZWQYAiABKA0SDwoHdW5rbm93bhgDIAEoDRIOCgZmYWlsZWQYBCABKA0SDwoHc2tpcHBlZBgFIAEoDRI3CghvdXRjb21lcxgGIAMoCzIlLnZpZ28uc3Bhbm5lci52MS5EcnlSdW5SZXBvcnQuT3V0Y29tZRISCgVlcnJvchgHIAEoCUgAiAEBGlQKB091dGNvbWUSCgoCaWQYASABKAkSLQoGcmVzdWx0GAIgASgOMh0udmlnby5zcGFubmVyLnYxLkRyeVJ1blJlc3VsdBIOCgZkZXRhaWwYAyABKAlCCAoGX2Vycm9yIjgKBUZhY3RzEg4KBmNvbW1vbhgBIAEoDBIRCglhZGRyZXNzZXMYAiABKAwSDAoEaG9zdBgDIAEoDCJvCgtSdW5Eb3dubG9hZBIWCg5wb2xpY3lfdmVyc2lvbhgBIAEoBBIMCgRuYW1lGAIgASgJEhIKCmhlbGRfYnl0ZXMYAyABKAQSFwoKc2l6ZV9ieXRlcxgEIAEoBEgAiAEBQg0KC19zaXplX2J5dGVzKn0KDERyeVJ1blJlc3VsdBIaChZEUllfUlVOX1JFU1VMVF9DSEFOR0VEEAASGQoVRFJZX1JVTl9SRVNVTFRfRkFJTEVEEAESGgoWRFJZX1JVTl9SRVNVTFRfU0tJUFBFRBACEhoKFkRSWV9SVU5fUkVTVUxUX1VOS05PV04QAyp6CgxVcGdyYWRlU3RhdGUSGQoVVVBHUkFERV9TVEFURV9TVEFSVEVEEAASGgoWVVBHUkFERV9TVEFURV9VUEdSQURFRBABEhgKFFVQR1JBREVfU1RBVEVfRkFJTEVEEAISGQoVVVBHUkFERV9TVEFURV9TS0lQUEVEEANiBnByb3RvMw");
 
 /**
  * @generated from message vigo.spanner.v1.Empty
@@ -261,6 +261,40 @@ export type Facts = Message<"vigo.spanner.v1.Facts"> & {
  */
 export const FactsSchema: GenMessage<Facts> = /*@__PURE__*/
   messageDesc(file_parts, 6);
+
+/**
+ * A run under way that waits for a file.
+ *
+ * @generated from message vigo.spanner.v1.RunDownload
+ */
+export type RunDownload = Message<"vigo.spanner.v1.RunDownload"> & {
+  /**
+   * @generated from field: uint64 policy_version = 1;
+   */
+  policyVersion: bigint;
+
+  /**
+   * @generated from field: string name = 2;
+   */
+  name: string;
+
+  /**
+   * @generated from field: uint64 held_bytes = 3;
+   */
+  heldBytes: bigint;
+
+  /**
+   * @generated from field: optional uint64 size_bytes = 4;
+   */
+  sizeBytes?: bigint | undefined;
+};
+
+/**
+ * Describes the message vigo.spanner.v1.RunDownload.
+ * Use `create(RunDownloadSchema)` to create a new message.
+ */
+export const RunDownloadSchema: GenMessage<RunDownload> = /*@__PURE__*/
+  messageDesc(file_parts, 7);
 
 /**
  * @generated from enum vigo.spanner.v1.DryRunResult

@@ -93,6 +93,7 @@ const checkIn: Codec<Request<"check-in">, wire.CheckIn> = codec(wire.CheckInSche
   software: inline(software),
   holds: agentHolds,
   facts: part.facts,
+  download: part.runDownload,
 });
 
 const report: Codec<Request<"report">, wire.Report> = codec(wire.ReportSchema, {

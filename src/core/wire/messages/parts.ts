@@ -7,7 +7,7 @@ import { dryRunLimits, type DryRunOutcome, type DryRunReport } from "../../fleet
 import { parseFacts, withHost, type PackedFacts } from "../../fleet-model/packed-facts.ts";
 import { placementMax, type Placement } from "../../fleet-model/placement.ts";
 import { decodeRunParts, encodeRunParts } from "../../fleet-model/run-codec.ts";
-import { runLimits, type Run } from "../../fleet-model/run.ts";
+import { runLimits, type Run, type RunDownload } from "../../fleet-model/run.ts";
 import type { SignedAssignment, SignedEnrollmentToken, SignedReceipt } from "../../fleet-model/statement.ts";
 import { upgradeLimits } from "../../fleet-model/upgrade.ts";
 import { Malformed, readOrThrow } from "../../kernel/bytes.ts";
@@ -51,6 +51,15 @@ export const hostname: Codec<Hostname, string> = {
     return packed;
   },
 };
+
+export const runDownload: Codec<RunDownload | undefined, wire.RunDownload | undefined> = field.optional(
+  codec(wire.RunDownloadSchema, {
+    policyVersion: field.count,
+    name: field.text(runLimits.idBytes),
+    heldBytes: field.count,
+    sizeBytes: field.nullable(field.count),
+  }),
+);
 
 const placementNumber = field.countUpTo(placementMax - 1);
 

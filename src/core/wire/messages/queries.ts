@@ -33,7 +33,7 @@ import {
   anyText,
 } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
-import { boltId, envoyId, facts, hostname, rowId, run } from "./parts.ts";
+import { runDownload, boltId, envoyId, facts, hostname, rowId, run } from "./parts.ts";
 import { runFailures } from "./failures.ts";
 import { fleetVersion } from "./fleets.ts";
 import { envoyName, fleetRow, fleetRows, idPrefix, type Reply, type Request } from "./peer-parts.ts";
@@ -173,6 +173,7 @@ const envoyDetail: Codec<Omit<EnvoyDetail, "isRoughlySeen">, wire.EnvoyFound> = 
   seenMs: nullable(count),
   agent: optional(software),
   facts,
+  download: runDownload,
 });
 
 export const envoyReply: Codec<Reply<"envoy">, wire.EnvoyReply> = codec(wire.EnvoyReplySchema, {

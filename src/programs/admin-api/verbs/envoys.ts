@@ -141,6 +141,15 @@ export const envoyVerbs = {
         .describe("The id of the token it enrolled with; null if it came another way, or its bolt is not live."),
       seenMs: z.number().nullable().describe("When its bolt last heard it; null if that is not known."),
       isRoughlySeen: z.boolean().exactOptional().describe("It was heard at `seenMs` or later, as a copy knows it."),
+      download: z
+        .object({
+          policyVersion: z.number(),
+          name: z.string(),
+          heldBytes: z.number(),
+          sizeBytes: z.number().nullable(),
+        })
+        .optional()
+        .describe("The file that a run under way waited for at `seenMs`. Only the envoy's own bolt knows it."),
       ...fleetSources,
     }),
     request: (input) => ({ type: "envoy-show", envoy: input.envoy, readPreference: readPreferenceOf(input) }),

@@ -20,6 +20,7 @@ import type { UnitFiles } from "./services/unit-files.ts";
 import type { RunSecrets } from "../run-secrets.ts";
 import type { Ensure } from "../../../core/policy/kinds/shared-fields.ts";
 import type { Dnf } from "./packages/dnf.ts";
+import type { AwaitedFile } from "../../../core/fleet-model/run.ts";
 
 /** The files of the machine; in a dry run as earlier resources would have left them. */
 export type Tree = Pick<FileTree, "root" | "shown" | "within" | "inFolder" | "list" | "folderStatus" | "requireFolder">;
@@ -46,8 +47,12 @@ export interface ResourceContext {
   readonly withdrawn?: AbortSignal | undefined;
   /** Where files with a `source` come from. Without `download`, as in a dry run, the cache is only read. */
   readonly sources: { readonly cache: Pick<SourceCache, "load" | "keep"> | null; readonly download: Download | null };
-  /** For what is fetched by URL: the folder where it waits, and what ends a download early. */
-  readonly downloads: { readonly folder: string | null; readonly cancel: AbortSignal | null };
+  /** For what is fetched by URL: the folder where it waits, what ends a download early, and who follows it. */
+  readonly downloads: {
+    readonly folder: string | null;
+    readonly cancel: AbortSignal | null;
+    readonly onFetching?: ((file: AwaitedFile | null) => void) | undefined;
+  };
 }
 
 /** An entry as a change leaves it. `bytes`: the content, null where it is not at hand, or the target of a link. */

@@ -46,6 +46,7 @@ import { addHoldCommands } from "../pauses/pause-commands.ts";
 import { addInventory } from "./envoy-inventory.ts";
 import { hasEphemeralForm } from "../../../core/pattern/ephemeral.ts";
 import { shownPolicyState } from "../../../adapters/wording/applied-text.ts";
+import { downloadText } from "../../../adapters/wording/download-text.ts";
 
 export interface Outputs {
   readonly "envoys list": Answer<"envoys">;
@@ -256,7 +257,7 @@ function addShow(group: Command, host: CliHost): void {
 
 function factsOf(
   session: Session,
-  { envoy, voucher, seenMs, isRoughlySeen, bolts }: Answer<"envoy-show">,
+  { envoy, voucher, seenMs, isRoughlySeen, download, bolts }: Answer<"envoy-show">,
 ): readonly HeadingLine[] {
   const when = (ms: number | null): string =>
     ms === null || ms === 0 ? "-" : session.options.headers ? momentText(ms, session.host.nowMs()) : wallText(ms);
@@ -278,6 +279,9 @@ function factsOf(
     ["reachability", envoy.reachability],
     ["last seen", seenMs === null ? unknown : `${when(seenMs)}${isRoughlySeen === true ? " or later" : ""}`],
     ["last run", envoy.lastRun === 0 ? "-" : `${envoy.lastRun}, ${when(envoy.lastRunMs)}`],
+    ...(download && session.options.headers
+      ? [["under way", `${downloadText(download)} when last seen`] as const]
+      : []),
     ["policy", envoy.policyVersion === 0 ? "-" : `${envoy.policyVersion}`],
     ["applied", appliedTexts[shownPolicyState(envoy)]],
     ["fingerprint", envoy.fingerprint],

@@ -11,10 +11,11 @@ import { sourceUnavailable } from "../../../../src/core/rooms/policy/refusals.ts
 import { decodeAgentRequest, encodeAgentReply } from "../../../../src/core/wire/agent-frames.ts";
 import { BoltDownloads } from "../../../../src/programs/agent/download.ts";
 import type { Download } from "../../../../src/programs/agent/resources/files/source-cache.ts";
-import { a, outcomeIn, resultsIn } from "../../../support/apply-catalog.ts";
+import { a, applyIn, outcomeIn, refreshesInMemory, resultsIn } from "../../../support/apply-catalog.ts";
 import { digestOf, testFile, type TestFile } from "../../../support/file-sources.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 import { keyOf, toySignatures } from "../../../support/toy-signatures.ts";
+import { GaveWay } from "../../../../src/programs/agent/resources/commands/program-result.ts";
 
 const large = testFile("large", 300_000);
 const text = testFile("text", "a {{ b }} {{{{\n");
@@ -152,4 +153,43 @@ test("FI-12 a run asks ahead for the small files that it lacks, and for each onc
   };
   await resultsIn(root, files.map(fileOf), from([bolt]));
   expect([writtenWhenAsked, readdirSync(root).length]).toEqual([[0, 1, 1, 1, 1, 1], 6]);
+});
+
+/** Applies resources until the first download, at which the run gives way. */
+function givingWay(): { download: Download; withdrawn: AbortSignal } {
+  const ending = new AbortController();
+  const { download } = from([silent], undefined, ending.signal);
+  return { withdrawn: ending.signal, download: (source) => (ending.abort(new GaveWay()), download(source)) };
+}
+
+test("FI-14 the changes and notifications of runs that gave way go with the next, and their file notifies nobody", async () => {
+  const root = tempFolder();
+  const state = { stateFolder: tempFolder(), refreshes: refreshesInMemory() };
+  const command = (name: string) => a("command", { name, run: `echo ${name} >> ran`, refreshOnly: true });
+  const rest = [{ ...fileOf(large), notify: ["command restart"] }, command("reload"), command("restart")];
+  const motd = a("file", { path: "/motd", content: "one", notify: ["command reload"] });
+  const [twice, dropped] = ["/twice", "/dropped"].map((path) => a("file", { path, content: "one" })) as [
+    FileResource,
+    FileResource,
+  ];
+  await applyIn(root, [motd, twice, ...rest], { ...state, ...givingWay() });
+  const second = await applyIn(root, [motd, twice, dropped, ...rest], { ...state, ...givingWay() });
+  expect(second.counts).toEqual({ ok: 0, changed: 3, failed: 0, skipped: 3 });
+  const last = [motd, { ...twice, content: "two" }, ...rest.slice(1)];
+  const { counts, outcomes } = await applyIn(root, last, state);
+  expect(counts).toEqual({ ok: 1, changed: 4, failed: 0, skipped: 0 });
+  expect(outcomes.map(({ id }) => id).sort()).toEqual(["command reload", "file /dropped", "file /motd", "file /twice"]);
+  expect(outcomes.find(({ id }) => id === "file /twice")?.detail).toMatch(/^new file.*; then /u);
+  expect(readFileSync(join(root, "ran"), "utf8")).toBe("reload\n");
+  expect((await applyIn(root, last, state)).counts.changed).toBe(0);
+});
+
+test("FI-14 a run that has failed before it gave way leaves nothing to the next", async () => {
+  const root = tempFolder();
+  const stateFolder = tempFolder();
+  const motd = a("file", { path: "/motd", content: "one" });
+  const failing = a("command", { name: "fails", run: "false" });
+  const { counts } = await applyIn(root, [motd, failing, fileOf(large)], { stateFolder, ...givingWay() });
+  expect(counts).toEqual({ ok: 0, changed: 1, failed: 1, skipped: 1 });
+  expect((await applyIn(root, [motd], { stateFolder })).counts.changed).toBe(0);
 });

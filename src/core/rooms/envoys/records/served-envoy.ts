@@ -6,7 +6,7 @@
 import type { Software } from "../../../fleet-model/agent.ts";
 import type { PackedFacts } from "../../../fleet-model/packed-facts.ts";
 import type { Placement } from "../../../fleet-model/placement.ts";
-import { noHealth, type Health, type Presence } from "../../../fleet-model/run.ts";
+import { noHealth, type Health, type Presence, type RunDownload } from "../../../fleet-model/run.ts";
 import type { Receipt } from "../../../fleet-model/statement.ts";
 import type { EnvoyId, RowId } from "../../../kernel/id.ts";
 import { toMs, type Micros } from "../../../kernel/time.ts";
@@ -26,6 +26,8 @@ export interface ServedEnvoy extends Receipt {
   readonly software?: Software | undefined;
   /** The facts that its agent has told this process; null if the agent cannot tell any. The agent table has older ones. */
   readonly facts?: PackedFacts | null | undefined;
+  /** What its run waited for at its last check-in, unless a run has been reported since. It is not stored. */
+  readonly download?: RunDownload | undefined;
 }
 
 /** A served envoy as plain state. */
@@ -61,6 +63,7 @@ export class ServedEnvoyEntry implements ServedEnvoy, ServedEnvoyState {
   software: Software | undefined;
   isAskedForFacts: boolean;
   facts: PackedFacts | null | undefined;
+  download: RunDownload | undefined;
   health: Health;
   lastPush: number;
   hasSignedOff: boolean;
@@ -82,6 +85,7 @@ export class ServedEnvoyEntry implements ServedEnvoy, ServedEnvoyState {
     this.software = image.software;
     this.isAskedForFacts = image.isAskedForFacts;
     this.facts = image.facts;
+    this.download = image.download;
     this.envoy = image.envoy;
     this.hostname = receipt.hostname;
     this.seenMs = image.seenMs;
@@ -101,6 +105,7 @@ export class ServedEnvoyEntry implements ServedEnvoy, ServedEnvoyState {
       software,
       isAskedForFacts: this.isAskedForFacts,
       facts: this.facts,
+      download: this.download,
       hasSignedOff: this.hasSignedOff,
     };
     return { envoy, health, isOffline, isPushed, seenMs, seenAt, cadence, dueAt, lastPush, ...ofAgent };

@@ -38,6 +38,22 @@ export class StillRunning extends Error {
 /** The detail of a resource that is skipped because its version was withdrawn. */
 export const rolledBackText = "this version was rolled back";
 
+/** A download that has ended for a newer catalog, before its resource was touched. */
+export class GaveWay extends StillRunning {
+  constructor() {
+    super("the run gave way to a newer version");
+  }
+}
+
+/** Why a run ends early, given its signal `withdrawn`, which has aborted. */
+export function earlyEndOf({ reason }: AbortSignal): StillRunning {
+  return reason instanceof GaveWay ? reason : new StillRunning(rolledBackText);
+}
+
+export function hasGivenWay(withdrawn: AbortSignal | undefined): boolean {
+  return withdrawn?.reason instanceof GaveWay;
+}
+
 /** A job that was started, with the refresh that was owed to it, and takes longer than a run waits. */
 export class LongJob extends StillRunning {}
 

@@ -18,7 +18,7 @@ import {
   type Stats,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
 import { writeAll } from "../../../../adapters/os/files.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
@@ -62,6 +62,7 @@ import {
 } from "./archive-record.ts";
 import { Deadline, fetchUrl, shownUrl } from "./fetch-url.ts";
 import { unpack } from "./unpacking.ts";
+import { requireRoom } from "../files/room.ts";
 
 interface Found {
   readonly status: Stats | null;
@@ -262,7 +263,10 @@ async function install(resource: ArchiveResource, placing: Placing, ctx: Resourc
   const download = openSync(temporary, "wx+", 0o600);
   try {
     unlinkSync(temporary);
-    await fetchUrl(resource, { bytesMax: archiveLimits.downloadBytes, deadline }, (chunk) => writeAll(download, chunk));
+    const onSize = (bytes: number): void => requireRoom(dirname(temporary), bytes, dirname(temporary));
+    await fetchUrl(resource, { bytesMax: archiveLimits.downloadBytes, deadline, ctx, onSize }, (chunk) =>
+      writeAll(download, chunk),
+    );
     makeParents(placing.parents, ctx);
     return await replaceFolder(resource, { ...placing, download, deadline }, ctx);
   } finally {

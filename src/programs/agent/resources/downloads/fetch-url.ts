@@ -13,6 +13,7 @@ import { Refused, systemCode } from "../../../../adapters/os/refused.ts";
 import { rolledBackText, StillRunning } from "../commands/program-result.ts";
 import { hostOf, machineSettings, portOf, proxyFor } from "../../../../adapters/os/proxy-settings.ts";
 import { basicHeader, openTunnel, proxyUrl, secured } from "../../../../adapters/os/proxy-tunnel.ts";
+import type { ResourceContext } from "../context.ts";
 
 const redirectsMax = 10;
 const silenceMs = 60_000;
@@ -72,22 +73,44 @@ export function shownUrl({ url = "" }: Wanted): string {
   return shown(parsed(url));
 }
 
+interface FetchOptions {
+  readonly bytesMax: number;
+  readonly deadline: Deadline;
+  readonly ctx: Pick<ResourceContext, "downloads" | "secrets">;
+  /** Gets the size that the server announces, before the first byte. What it throws ends the download. */
+  readonly onSize?: ((bytes: number) => void) | undefined;
+}
+
 /**
  * Passes the bytes to `take`, which must not use them before this has returned. Throws `Refused` (DOWNLOAD_FAILED,
  * DOWNLOAD_CHECKSUM), and what `take` throws.
  */
 export async function fetchUrl(
   { url = "", sha256 = "" }: Wanted,
-  { bytesMax, deadline }: { readonly bytesMax: number; readonly deadline: Deadline },
+  { bytesMax, deadline, ctx, onSize }: FetchOptions,
   take: (chunk: Buffer) => void,
 ): Promise<void> {
   const first = parsed(url);
   const hash = createHash("sha256");
   let size = 0;
-  for await (const chunk of chunksOf(first, bytesMax, deadline)) {
-    if ((size += chunk.length) > bytesMax) throw failure(first, tooLarge(bytesMax));
-    hash.update(chunk);
-    take(chunk);
+  let sizeBytes: number | null = null;
+  const name = ctx.secrets.hide(shown(first));
+  const showProgress = (): void => ctx.downloads.onFetching?.({ name, heldBytes: size, sizeBytes });
+  try {
+    showProgress();
+    for await (const chunk of chunksOf(first, bytesMax, deadline)) {
+      if (typeof chunk === "number") {
+        sizeBytes = chunk;
+        onSize?.(chunk);
+        continue;
+      }
+      if ((size += chunk.length) > bytesMax) throw failure(first, tooLarge(bytesMax));
+      hash.update(chunk);
+      take(chunk);
+      showProgress();
+    }
+  } finally {
+    ctx.downloads.onFetching?.(null);
   }
   const digest = hash.digest("hex");
   if (digest === sha256.toLowerCase()) return;
@@ -97,7 +120,8 @@ export async function fetchUrl(
   throw new Refused({ code: "DOWNLOAD_CHECKSUM", message, value: shown(first) });
 }
 
-async function* chunksOf(first: URL, bytesMax: number, deadline: Deadline): AsyncGenerator<Buffer> {
+/** Yields the size first, if the server announces it. */
+async function* chunksOf(first: URL, bytesMax: number, deadline: Deadline): AsyncGenerator<number | Buffer> {
   let url = first;
   let response: IncomingMessage | undefined;
   try {
@@ -113,7 +137,9 @@ async function* chunksOf(first: URL, bytesMax: number, deadline: Deadline): Asyn
       if (url.protocol === "https:" && next.protocol === "http:") throw failure(url, "it is redirected to plain http");
       url = next;
     }
-    if (Number(response.headers["content-length"]) > bytesMax) throw failure(url, tooLarge(bytesMax));
+    const size = Number(response.headers["content-length"]);
+    if (size > bytesMax) throw failure(url, tooLarge(bytesMax));
+    if (size >= 0) yield size;
     yield* response;
   } catch (caught) {
     if (deadline.hasPassed()) throw failure(url, `it takes longer than ${deadline.seconds} s`);

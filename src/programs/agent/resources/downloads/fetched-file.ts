@@ -8,6 +8,7 @@ import { newFileMode, newModeOf, previewOf, writingOf } from "../files/file.ts";
 import { modeText, requireSettableRights, rightsDifferences, rightsFor, wantedRights } from "../files/ownership.ts";
 import { createHash } from "node:crypto";
 import { Deadline, fetchUrl, shownUrl, type Wanted } from "./fetch-url.ts";
+import { requireRoomAt } from "../files/room.ts";
 
 /** The content is held in memory until it is written. */
 const bytesMax = 268_435_456;
@@ -31,7 +32,9 @@ export async function checkFetchedFile(resource: FileResource, ctx: ResourceCont
   const apply = async (): Promise<void> => {
     const own = isSame ? ctx.tree.within(path, (location) => readEntry(location, bytesMax).bytes) : null;
     const isOwnGood = own !== null && createHash("sha256").update(own).digest("hex") === digest;
-    const content = isOwnGood ? own : await fetchedContent(resource, ctx);
+    const content = isOwnGood
+      ? own
+      : await fetchedContent(resource, ctx, (bytes) => requireRoomAt(resource, bytes, ctx));
     // A secret in the URL is none in the file.
     rights = rightsFor(wanted, current, newModeOf({}, content));
     await writingOf(resource, { content, rights, diff: "" }, ctx).apply();
@@ -47,9 +50,13 @@ export async function checkFetchedFile(resource: FileResource, ctx: ResourceCont
   };
 }
 
-export async function fetchedContent(resource: Wanted, { downloads, withdrawn }: ResourceContext): Promise<Buffer> {
+export async function fetchedContent(
+  resource: Wanted,
+  ctx: ResourceContext,
+  onSize?: (bytes: number) => void,
+): Promise<Buffer> {
   const chunks: Buffer[] = [];
-  const deadline = new Deadline(resourceLimits.downloadS, downloads.cancel, withdrawn);
-  await fetchUrl(resource, { bytesMax, deadline }, (chunk) => void chunks.push(chunk));
+  const deadline = new Deadline(resourceLimits.downloadS, ctx.downloads.cancel, ctx.withdrawn);
+  await fetchUrl(resource, { bytesMax, deadline, ctx, onSize }, (chunk) => void chunks.push(chunk));
   return Buffer.concat(chunks);
 }

@@ -17,6 +17,7 @@ import type { EntryLocation } from "./file-tree.ts";
 import { newFileMode, newModeOf, previewOf, writingOf } from "./file.ts";
 import { modeText, requireSettableRights, rightsDifferences, rightsFor, wantedRights } from "./ownership.ts";
 import { isContentOf } from "./source-cache.ts";
+import { requireRoomAt } from "./room.ts";
 
 /** Larger files are not compared line by line. */
 const comparedBytes = resourceLimits.contentBytes;
@@ -52,7 +53,9 @@ export async function checkSourcedFile(
       return [...(isSame ? [] : [contentText(found, source, content)]), ...others].join("; ");
     };
     const apply = async (): Promise<void> => {
-      content ??= (isSame ? ownContent(path, source, ctx) : null) ?? (await sourcedContent(source, ctx));
+      content ??= (isSame ? ownContent(path, source, ctx) : null) ?? heldContent(source, ctx);
+      if (content === null) requireRoomAt(resource, source.size, ctx);
+      content ??= await sourcedContent(source, ctx);
       if (isModeOpen) rights = { ...rights, mode: newModeOf(resource, content) };
       await writingOf(resource, { content, rights, diff: "" }, ctx).apply();
     };
