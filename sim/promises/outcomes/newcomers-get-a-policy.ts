@@ -3,6 +3,7 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { isPublishing } from "../policy/publications.ts";
+import { fingerprintFor } from "../policy/catalog-twin.ts";
 
 export function newcomersGetAPolicy(scene: Scene): Judge {
   const { world, history } = scene;
@@ -13,13 +14,13 @@ export function newcomersGetAPolicy(scene: Scene): Judge {
   const hasExample = (envoy: SimEnvoy, by: SimProcess, sinceUs: number): boolean => {
     const { rollout } = by.status() ?? {};
     const settled = rollout === undefined ? Infinity : rollout.lacksBase === true ? 0 : (rollout.base ?? 0);
-    // After two publishes at once, the base and the unfinished version have the same number.
-    if (settled === rollout?.version) return false;
     return world.envoys.some((one) => {
       const { catalog = null, version = Infinity } = one.work?.policy ?? {};
       const isAlike = one.enrollment.token === envoy.enrollment.token && one.authors === null;
       const isCurrent = one.isServedBy(by) && 1_000 * (one.servedMs ?? 0) > sinceUs + by.config.checkinUs;
-      return isAlike && isCurrent && catalog !== null && version <= settled;
+      if (!isAlike || !isCurrent || catalog === null || version > settled) return false;
+      // After two publishes at once, the base and the unfinished version have the same number.
+      return version !== rollout?.version || catalog.fingerprint !== fingerprintFor(by.servedPolicy(), one.hostname);
     });
   };
 

@@ -10,6 +10,7 @@ import type { Judge, Scene } from "../judge.ts";
 import { isMatch } from "../policy/catalog-twin.ts";
 import { wholeRun } from "../../../src/core/fleet-model/run-series.ts";
 import type { Placement } from "../../../src/core/fleet-model/placement.ts";
+import type { Suffered } from "../../world/harms.ts";
 
 /** A larger fleet is judged by its first machines. */
 const followedMax = 2_000;
@@ -90,6 +91,11 @@ export class Course {
   get isConfused(): boolean {
     return this.isMistakable || this.mayBeRemoved;
   }
+}
+
+/** An earlier version's failure stays on a resource that this stint's has dropped, where no run shows it. */
+export function showsIn({ sinceUs, everFailed }: Stint, { kind, shownIn, placedUs }: Suffered): boolean {
+  return kind !== "fails" || placedUs >= sinceUs || everFailed.has(shownIn);
 }
 
 export class Courses implements Judge {

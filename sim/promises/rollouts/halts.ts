@@ -11,7 +11,7 @@ import type { Audit, Scene } from "../judge.ts";
 import { signedPauseUs } from "../policy/timeouts.ts";
 import type { Publications } from "../policy/publications.ts";
 import type { Surroundings } from "../trouble/surroundings.ts";
-import type { Course, Courses } from "./courses.ts";
+import { showsIn, type Course, type Courses } from "./courses.ts";
 import { listedMax, type Rollout, type SeenHalt } from "./rollout.ts";
 import type { RolloutJudge, Sight } from "./rollouts.ts";
 import { isRestoreHalt } from "../../../src/core/protocol/restore.ts";
@@ -83,7 +83,9 @@ export class Halts implements RolloutJudge {
       const { rollout, server } = shown.sight;
       // A bolt that is out of the spanner serves no machine, and can write no halt.
       if (server.status()?.phase === "removed") continue;
-      const giving = rollout.stintOf(course)?.giving;
+      const stint = rollout.stintOf(course);
+      if (stint === undefined || !showsIn(stint, harm)) continue;
+      const { giving } = stint;
       if (shown.sinceUs > nowUs - withinUs || giving?.by !== server || giving.staged === null) continue;
       if (envoy.placement()?.owner !== server.id || rollout.plan.tolerate.amount > 0 || rollout.mayBeHeld(course))
         continue;

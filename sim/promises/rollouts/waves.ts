@@ -12,10 +12,9 @@ import type { Scene } from "../judge.ts";
 import { acceptsFrom } from "../policy/last-word.ts";
 import { hasSteps } from "../policy/timeouts.ts";
 import { keyOf } from "../policy/publications.ts";
-import type { Course, Courses, Stint } from "./courses.ts";
+import { showsIn, type Course, type Courses, type Stint } from "./courses.ts";
 import { bakeShare, type Rollout } from "./rollout.ts";
 import type { RolloutJudge, Sight } from "./rollouts.ts";
-import type { Suffered } from "../../world/harms.ts";
 
 export class Waves implements RolloutJudge {
   readonly #scene: Scene;
@@ -108,12 +107,8 @@ export class Waves implements RolloutJudge {
     return (isInherited ? rollout.waveOf(course) : null) ?? Infinity;
   }
 
-  #whyNoGoodNews(
-    rollout: Rollout,
-    course: Course,
-    { sinceUs, fingerprint, everFailed }: Stint,
-    turn: number,
-  ): string | null {
+  #whyNoGoodNews(rollout: Rollout, course: Course, stint: Stint, turn: number): string | null {
+    const { sinceUs, fingerprint } = stint;
     const bakeUs = bakeShare * Math.min(rollout.bakeUs(turn), rollout.bakeUs(rollout.waveOf(course) ?? 1));
     const hadUs = this.#scene.world.loop.nowUs - sinceUs;
     // A revert, a push or a downgraded bolt may have put it back after a whole bake, which need not be repeated. R4 judges that.
@@ -130,10 +125,7 @@ export class Waves implements RolloutJudge {
         );
       });
     if (hadUs < bakeUs && !hasBaked) return `has had it for only ${Math.round(hadUs / 1e6)}s`;
-    // An earlier version's failure stays on a resource that this one has dropped, where no run shows it.
-    const shows = ({ kind, shownIn, placedUs }: Suffered): boolean =>
-      kind !== "fails" || placedUs >= sinceUs || everFailed.has(shownIn);
-    const harm = course.envoy.machine.harms().find((one) => one.sinceUs < sinceUs + bakeUs && shows(one));
+    const harm = course.envoy.machine.harms().find((one) => one.sinceUs < sinceUs + bakeUs && showsIn(stint, one));
     return harm === undefined ? null : `suffers the harm ${harm.kind} within its bake`;
   }
 
