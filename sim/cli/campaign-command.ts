@@ -17,6 +17,7 @@ import { interval, type Interval } from "./option-values.ts";
 import { canWrite } from "../host/out-file.ts";
 import { playSeeds, type Seed } from "./play-seeds.ts";
 import { runShard, withShardOptions, type ShardOptions } from "./shard-runner.ts";
+import { withModeOptions } from "./mode-options.ts";
 
 interface CampaignOptions extends ReportOptions, ShardOptions {
   readonly seeds: Interval;
@@ -38,8 +39,8 @@ export function addCampaign(root: Command): void {
       "play every n-th seed again, with a fault aimed at a gap in the coverage; 0: never",
       everyOf,
       10,
-    )
-    .option("--bytes", "encode, verify and decode on every hop", false);
+    );
+  withModeOptions(command, ["--bytes"]);
   withReportOptions(withShardOptions(command)).action((options: CampaignOptions) => campaign(options));
 }
 

@@ -19,6 +19,7 @@ import { fittingFiles } from "../host/heap.ts";
 import { whole } from "./option-values.ts";
 import { unwrittenText, writeThrough } from "../host/out-file.ts";
 import type { RunMode } from "../report/verdict-text.ts";
+import { withModeOptions } from "./mode-options.ts";
 
 interface CompareOptions extends RunMode {
   readonly seed?: number;
@@ -34,13 +35,12 @@ const plainEngine = { seed: 1, env: { TZ: "UTC", LC_ALL: "C" } };
 const otherEngine = { seed: 4_711, env: { TZ: "Asia/Kathmandu", LC_ALL: "tr_TR.UTF-8" } };
 
 export function addCompare(root: Command): void {
-  root
+  const command = root
     .command("compare")
     .description("Play twice and name the first event that differs. Exit 0: none does, 1: one does, 2: a bad file.")
     .argument("<file...>", "scenario files, or folders of them")
-    .option("--seed <n>", "instead of the file's seed", whole)
-    .option("--bytes", "as for run", false)
-    .option("--real-crypto", "as for run", false)
+    .option("--seed <n>", "instead of the file's seed", whole);
+  withModeOptions(command, ["--bytes", "--real-crypto"])
     .option("--save <file>", "play once and write a log, for --with on another machine or build")
     .addOption(new Option("--with <file>", "take the second run from such a log").conflicts("save"))
     .addHelpText("after", "\nExamples:\n  vigosim compare scenarios/gossip/bridge.yaml --seed 7")

@@ -22,7 +22,7 @@ import type { WrittenFile } from "../campaign/play-around.ts";
 import { refuse } from "../host/failures.ts";
 import { openScenarios } from "../host/files.ts";
 import type { RunTimeline } from "../report/timeline.ts";
-import { openFiles, writtenFiles } from "./fuzz-files.ts";
+import { openFiles, writtenFiles } from "./scenario-files.ts";
 import { playOrder } from "./play-order.ts";
 import { addShrink } from "./shrink-command.ts";
 import { canWrite } from "../host/out-file.ts";
@@ -33,6 +33,7 @@ import { format, interval, minutes, whole, workers, type Interval } from "./opti
 import { freshSeed, playSeeds, type Seed } from "./play-seeds.ts";
 import { canWriteAll, RunOutput, type OutputOptions } from "./run-output.ts";
 import { dieOfSignal, watchSignals } from "./signals.ts";
+import { withModeOptions } from "./mode-options.ts";
 
 interface FuzzOptions extends OutputOptions {
   readonly about: Topic;
@@ -93,7 +94,7 @@ const topicTexts: Readonly<Record<Topic, string>> = {
 };
 
 export function addFuzz(root: Command): void {
-  root
+  const command = root
     .command("fuzz")
     .description(
       "Play random scenarios, or add random faults to yours, and shrink those that fail. " +
@@ -114,10 +115,8 @@ export function addFuzz(root: Command): void {
     .option("--out <folder>", "where scenarios that failed are written", ".")
     .option("--junit <file>", "write a JUnit report")
     .option("--report <file>", "write an HTML page: verdicts, and the story of each scenario that was shrunk")
-    .option("--assertions", "print how often each conditional assertion was judged and skipped", false)
-    .option("--fail-on-limitations", "with files: fail a run that passes only by a known limitation", false)
-    .option("--bytes", "encode, verify and decode on every hop", false)
-    .option("--real-crypto", "Ed25519 instead of stand-in signatures", false)
+    .option("--assertions", "print how often each conditional assertion was judged and skipped", false);
+  withModeOptions(command, ["--bytes", "--real-crypto", "--fail-on-limitations"])
     .option("--jobs <n>", "play so many at once (default: 1; with --minutes, all cores)", workers)
     .option("-o, --output <format>", "text, json or jsonl", format, "text")
     .addHelpText(

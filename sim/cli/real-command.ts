@@ -2,6 +2,7 @@
 import { Option, type Command } from "commander";
 import { format, moment, whole, workers, type OutputFormat } from "./option-values.ts";
 import { realNetworks, type RealNetwork } from "../report/verdict-text.ts";
+import { withModeOptions } from "./mode-options.ts";
 
 export interface RealOptions {
   readonly on?: RealNetwork;
@@ -24,14 +25,14 @@ interface Testbed {
 export function addReal(root: Command): void {
   const network = "loopback, or network namespaces (root); unless given, netns for files that need it";
   const grace = "how much later than expected a state may come about";
-  root
+  const command = root
     .command("real")
     .description("Play scenarios in the simulator and on real processes, and compare how both end.")
     .argument("<file...>", "scenario files, or folders of them")
     .addOption(new Option("--on <network>", network).choices(realNetworks))
     .option("--check", "say what cannot be played, and start nothing", false)
-    .option("--seed <n>", "play with this seed instead of the file's", whole)
-    .option("--strict", "fail when something is refused and no expectation asks for that", false)
+    .option("--seed <n>", "play with this seed instead of the file's", whole);
+  withModeOptions(command, ["--strict"])
     .addOption(new Option("--grace <time>", grace).argParser(moment).default(15_000_000, "15s"))
     .option("--keep", "keep the folders and logs also of runs that pass", false)
     .option("--junit <file>", "write a JUnit report")

@@ -1,10 +1,8 @@
 /** `vigosim run`: plays scenarios and prints their verdicts. */
 import type { Command } from "commander";
-import { problemText } from "../../src/adapters/yaml/problem.ts";
-import { refuse } from "../host/failures.ts";
-import { openScenarios, warningsOf, withOverrides, type ScenarioFile } from "../host/files.ts";
+import type { ScenarioFile } from "../host/files.ts";
 import { tuneEngineForFleets } from "./engine-flags.ts";
-import { fittingFiles, isLarge } from "../host/heap.ts";
+import { isLarge } from "../host/heap.ts";
 import {
   format,
   interval,
@@ -21,6 +19,8 @@ import type { PlayOrder } from "./play-order.ts";
 import { withProgress } from "./progress.ts";
 import { RunOutput, canWriteAll, reportUnwritten } from "./run-output.ts";
 import { linesOf, repeatCommand } from "../report/verdict-text.ts";
+import { withModeOptions } from "./mode-options.ts";
+import { openFiles } from "./scenario-files.ts";
 
 interface RunOptions {
   readonly seed?: number;
@@ -41,17 +41,14 @@ interface RunOptions {
 }
 
 export function addRun(root: Command): void {
-  root
+  const command = root
     .command("run")
     .description("Play scenarios. Exit 0: all passed, 1: something was violated, 2: a file is wrong.")
     .argument("<file...>", "scenario files, or folders of them")
     .option("--seed <n>", "play with this seed instead of the file's", whole)
     .option("--seeds <a..b>", "play with each of these seeds", interval)
-    .option("--set <name=value>", "change a setting, such as tier1=5s; names as in vigosim sweep --help", overrides)
-    .option("--bytes", "encode, verify and decode on every hop", false)
-    .option("--real-crypto", "Ed25519 instead of stand-in signatures", false)
-    .option("--strict", "fail when something is refused and no expectation asks for that", false)
-    .option("--fail-on-limitations", "fail a run that passes only by a known limitation", false)
+    .option("--set <name=value>", "change a setting, such as tier1=5s; names as in vigosim sweep --help", overrides);
+  withModeOptions(command)
     .option("--trace <file>", "write every event of the last run as JSON lines")
     .option("--junit <file>", "write a JUnit report")
     .option("--report <file>", "write an HTML page: verdicts, faults, messages, states of bolts, causes")
@@ -74,20 +71,8 @@ Examples:
 }
 
 async function run(paths: readonly string[], options: RunOptions): Promise<void> {
-  const { files: written, problems } = openScenarios(paths);
-  const found: ScenarioFile[] = [];
-  for (const one of written) {
-    const changed = withOverrides(one, options.set ?? []);
-    if ("code" in changed) return refuse({ ...changed, ...(written.length > 1 && { value: one.file }) });
-    found.push(changed);
-  }
-  for (const warning of found.flatMap(warningsOf)) process.stderr.write(`${warning}\n`);
-  for (const problem of problems) process.stderr.write(`${problemText(problem)}\n`);
-  const files = fittingFiles(found, paths);
-  if (problems.length > 0 || files === null) {
-    process.exitCode = 2;
-    return;
-  }
+  const files = openFiles(paths, options.set);
+  if (files === null) return;
   if (files.some(({ scenario }) => isLarge(scenario))) tuneEngineForFleets();
   if (options.until !== undefined || options.show !== undefined) return showStatus(files, options);
   if (!canWriteAll([options.junit, options.trace, options.report])) return;

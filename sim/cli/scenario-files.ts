@@ -1,17 +1,27 @@
-/** Opens the scenario files that `vigosim fuzz` and `vigosim shrink` derive other scenarios from. */
+/** Opens the scenario files of a command, and prepares those that `fuzz` and `shrink` derive other scenarios from. */
 import { basename, relative, resolve } from "node:path";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
 import type { WrittenFile } from "../campaign/play-around.ts";
 import type { Content } from "../fuzz/written/trial.ts";
 import { contentOfFile } from "../host/file-content.ts";
-import { openScenarios, warningsOf, type ScenarioFile } from "../host/files.ts";
+import { openScenarios, warningsOf, withOverrides, type ScenarioFile } from "../host/files.ts";
 import { fittingFiles } from "../host/heap.ts";
+import { refuse } from "../host/failures.ts";
 
 const slugMax = 50;
 
-/** Null if one is wrong or too large; that has been said then, and the exit code is 2. */
-export function openFiles(paths: readonly string[]): readonly ScenarioFile[] | null {
-  const { files: found, problems } = openScenarios(paths);
+/** `overrides` are those of `--set`. Null if a file is wrong or too large; that has been said then, and the exit code is 2. */
+export function openFiles(paths: readonly string[], overrides: readonly string[] = []): readonly ScenarioFile[] | null {
+  const { files: written, problems } = openScenarios(paths);
+  const found: ScenarioFile[] = [];
+  for (const one of written) {
+    const changed = withOverrides(one, overrides);
+    if ("code" in changed) {
+      refuse({ ...changed, ...(written.length > 1 && { value: one.file }) });
+      return null;
+    }
+    found.push(changed);
+  }
   for (const warning of found.flatMap(warningsOf)) process.stderr.write(`${warning}\n`);
   for (const problem of problems) process.stderr.write(`${problemText(problem)}\n`);
   const files = fittingFiles(found, paths);

@@ -17,8 +17,9 @@ import { linesOf, modeFlags, repeatCommand, setFlags, type RunMode, type RunRepo
 import { contentText } from "../scenario/content-text.ts";
 import { boltNames } from "../scenario/load.ts";
 import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
-import { openFiles, stacksSeenFrom } from "./fuzz-files.ts";
+import { openFiles, stacksSeenFrom } from "./scenario-files.ts";
 import { format, minutes, overrides, whole, type OutputFormat } from "./option-values.ts";
+import { withModeOptions } from "./mode-options.ts";
 
 interface ShrinkOptions extends RunMode {
   readonly seed?: number;
@@ -46,7 +47,7 @@ interface Shrunk {
 }
 
 export function addShrink(root: Command): void {
-  root
+  const command = root
     .command("shrink")
     .description("Make a failing scenario smaller. Exit 0: it was written, 1: the scenario passes, 2: a file is wrong.")
     .argument("<file>", "the scenario that fails")
@@ -54,11 +55,8 @@ export function addShrink(root: Command): void {
     .option("--set <name=value>", "change a setting first, as in vigosim run", overrides)
     .option("--out <file>", "where the small scenario is written (default: NAME.shrunk.yaml, beside the file)")
     .option("--force", "replace that file if it exists", false)
-    .option("--minutes <m>", "end after so long, with the smallest scenario so far", minutes, 10)
-    .option("--bytes", "encode, verify and decode on every hop", false)
-    .option("--real-crypto", "Ed25519 instead of stand-in signatures", false)
-    .option("--strict", "fail when something is refused and no expectation asks for that", false)
-    .option("--fail-on-limitations", "fail a run that passes only by a known limitation", false)
+    .option("--minutes <m>", "end after so long, with the smallest scenario so far", minutes, 10);
+  withModeOptions(command)
     .option("-o, --output <format>", "text, json or jsonl", format, "text")
     .addHelpText(
       "after",

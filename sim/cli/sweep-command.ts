@@ -31,6 +31,7 @@ import { runShard, withShardOptions, type ShardOptions } from "./shard-runner.ts
 import { supervised } from "./supervised-threads.ts";
 import { figuresOption, reportSweep, type SweepReportOptions } from "./sweep-report.ts";
 import type { SweepOrder } from "./sweep-worker.ts";
+import { withModeOptions } from "./mode-options.ts";
 
 interface SweepOptions extends ShardOptions, Omit<SweepReportOptions, "out"> {
   readonly set?: readonly string[];
@@ -48,10 +49,8 @@ export function addSweep(root: Command): void {
     .argument("<file>", "a scenario file")
     .option("--set <name=values>", "a setting and its values, with commas between; may be repeated", overrides)
     .addOption(new Option("--seeds <a..b>", "the seeds of each point").argParser(interval).default([1, 10], "1..10"))
-    .addOption(figuresOption())
-    .option("--bytes", "encode, verify and decode on every hop", false)
-    .option("--strict", "fail a run when something is refused and no expectation asks for that", false)
-    .option("--fail-on-limitations", "fail a run that passes only by a known limitation", false);
+    .addOption(figuresOption());
+  withModeOptions(command, ["--bytes", "--strict", "--fail-on-limitations"]);
   withShardOptions(command)
     .option("--out <folder>", "where results are written; unless given, a folder of its own below sweeps")
     .option("-o, --output <format>", "text, json, or jsonl with a line for each point", format, "text")

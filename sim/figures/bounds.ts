@@ -4,7 +4,7 @@ import { durationText, parseDuration, parseSize } from "../../src/adapters/yaml/
 import { ofMs } from "../../src/core/kernel/time.ts";
 import type { Figures } from "./figures.ts";
 import { figureNames, figureTable, figureText, type FigureKind, type FigureName, type FigureUnit } from "./table.ts";
-import { delayText } from "./text.ts";
+import { causeText } from "./text.ts";
 
 /** `at_most` is in the unit of the figure. */
 export interface Bound {
@@ -65,7 +65,7 @@ export function breachOf({ figure, at_most: limit, despite_faults }: Bound, figu
   const hint = of === "write_spread" ? "; a write counts only if its bolt can reach another" : "";
   if (value === null) return `${expected}, but the run gave nothing to measure, so the bound proves nothing${hint}`;
   const worst = of === undefined ? undefined : figures[of]?.slowest[0];
-  const example = worst === undefined ? "" : `; the slowest: ${delayText(worst)}`;
+  const example = worst === undefined ? "" : `; the slowest: ${causeText(worst)}`;
   if (value === "never") return `${expected}, but the run ended first${example}`;
   // Rounded, a value just beyond its limit would look like the limit itself.
   const shown = figureText(value, unit) === figureText(limit, unit) ? `${value} ${unit}` : figureText(value, unit);

@@ -79,11 +79,35 @@ export function delaysOf(samples: readonly Sample[]): Delays {
 }
 
 /** The median of numbers in either order; NaN without any. */
-export function medianOfSorted(sorted: readonly number[]): number {
+function medianOfSorted(sorted: readonly number[]): number {
   const middle = sorted.slice(Math.ceil(sorted.length / 2) - 1, Math.floor(sorted.length / 2) + 1);
   return middle.reduce((sum, one) => sum + one, 0) / middle.length;
 }
 
 function msOf(us: number): number | null {
   return Number.isFinite(us) ? Math.round(us) / 1_000 : null;
+}
+
+/** One figure over several runs. Never counts as infinite. */
+export interface OverRuns<Run> {
+  /** The runs that have the figure, the worst first. Equal ones keep their order. */
+  readonly runs: readonly [Run, ...Run[]];
+  readonly never: number;
+  readonly median: number;
+  readonly worst: number;
+}
+
+/** Null if no run has the figure. */
+export function overRuns<Run>(all: readonly Run[], read: (run: Run) => number | "never" | null): OverRuns<Run> | null {
+  const sorted = all
+    .flatMap((run) => {
+      const value = read(run);
+      return value === null ? [] : { run, size: value === "never" ? Infinity : value };
+    })
+    .sort((a, b) => (a.size === b.size ? 0 : b.size - a.size));
+  const [worst, ...others] = sorted;
+  if (worst === undefined) return null;
+  const sizes = sorted.map(({ size }) => size);
+  const runs = [worst.run, ...others.map(({ run }) => run)] as const;
+  return { runs, never: sizes.lastIndexOf(Infinity) + 1, median: medianOfSorted(sizes), worst: worst.size };
 }

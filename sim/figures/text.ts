@@ -49,7 +49,7 @@ export function figureLines(figures: Figures, without: readonly DelayName[] = []
 
 function delaysText({ count, never, median_ms: median, slowest: [worst] }: Delays, { one, open }: DelayWords): string {
   const time = (ms: number | null = null): string => figureText(ms ?? "never", "ms");
-  const which = worst === undefined ? "" : ` (${delayText(worst)})`;
+  const which = worst === undefined ? "" : ` (${causeText(worst)})`;
   if (count === 1 && never === 0) return time(median) + which;
   if (never === count) return `${countText(count, one)} ${open} at the end${which}`;
   const rest = never === 0 ? `at worst ${time(worst?.after_ms)}` : `${never} ${open} at the end`;
@@ -57,6 +57,6 @@ function delaysText({ count, never, median_ms: median, slowest: [worst] }: Delay
 }
 
 /** What took the time, and when it began. */
-export function delayText({ what, at_ms }: Delay): string {
+export function causeText({ what, at_ms }: Delay): string {
   return `${what}, from ${Number((at_ms / 1_000).toFixed(1))} s`;
 }

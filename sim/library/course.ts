@@ -8,10 +8,8 @@
  * comes from a plain run of the final scenario, as `vigosim run` would give it.
  */
 import { isDeepStrictEqual } from "node:util";
-import { durationText } from "../../src/adapters/yaml/units.ts";
 import { required } from "../../src/core/kernel/assert.ts";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
-import { micros } from "../../src/core/kernel/time.ts";
 import { tooLarge } from "../host/heap.ts";
 import { whyUnavailable } from "../releases/bundle.ts";
 import { endOf } from "../scenario/bounds.ts";
@@ -20,6 +18,7 @@ import { beginPlay, type Playing, type PlayOptions, type Verdict } from "../play
 import { earlierReleaseOf } from "../scenario/releases.ts";
 import { simError, wrongCall } from "./misuse.ts";
 import { scriptOf, type Script } from "./script.ts";
+import { timeText } from "../fuzz/written/trial.ts";
 
 /** The most steps and faults that are added to one run. Each checks the whole scenario again. */
 const addedMax = 1_000;
@@ -111,10 +110,6 @@ export class Course {
 function requirePlayable({ scenario }: Script): void {
   const refusal = tooLarge(scenario, "before your command") ?? whyUnavailable(earlierReleaseOf(scenario));
   if (refusal !== null) throw simError(refusal);
-}
-
-function timeText(us: number): string {
-  return durationText(micros(us));
 }
 
 /** Equal for an event and its repetition. */

@@ -2,7 +2,7 @@
 import { countText } from "../../src/adapters/wording/amount-text.ts";
 import { append } from "../../src/core/kernel/collections.ts";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
-import { medianOfSorted } from "../figures/figures.ts";
+import { overRuns } from "../figures/figures.ts";
 import { figureTable, type FigureKind, type FigureName } from "../figures/table.ts";
 import { delayText, type RunReport } from "./verdict-text.ts";
 
@@ -33,27 +33,24 @@ function summaryOf(
   unended: string,
 ): string | null {
   const { read, caveat }: FigureKind = figureTable[name];
-  const times = runs
-    .flatMap((run) => {
-      const value = run.figures === undefined ? null : read(run.figures);
-      return value === null ? [] : { run, ms: value === "never" ? Infinity : value };
-    })
-    .sort((a, b) => (a.ms === b.ms ? b.run.seed - a.run.seed : a.ms - b.ms));
-  const worst = times.at(-1);
-  if (times.length < 2 || worst === undefined || worst.ms === 0) return null;
-  const medianMs = medianOfSorted(times.map(({ ms }) => ms));
-  const seeds = times.length === runs.length ? `${times.length} seeds` : `${times.length} out of ${runs.length} seeds`;
-  const never = times.filter(({ ms }) => ms === Infinity).length;
-  const stepped = name === "heal" ? times.filter(({ run }) => (run.convergence?.steps_meanwhile ?? 0) > 0).length : 0;
-  const doubt = worst.run.figures && caveat?.(worst.run.figures);
+  const found = overRuns(
+    runs.toSorted((a, b) => a.seed - b.seed),
+    ({ figures }) => (figures === undefined ? null : read(figures)),
+  );
+  if (found === null || found.runs.length < 2 || found.worst === 0) return null;
+  const { runs: timed, never, median: medianMs } = found;
+  const [worst] = timed;
+  const seeds = timed.length === runs.length ? `${timed.length} seeds` : `${timed.length} out of ${runs.length} seeds`;
+  const stepped = name === "heal" ? timed.filter((run) => (run.convergence?.steps_meanwhile ?? 0) > 0).length : 0;
+  const doubt = worst.figures && caveat?.(worst.figures);
   const parts = [
     `${medianMs === Infinity ? unended : says(delayText(medianMs))} (median of ${seeds})`,
     never === 0
-      ? `at worst ${delayText(worst.ms)} (seed ${worst.run.seed})`
-      : `at worst never (${countText(never, "seed")}, such as seed ${worst.run.seed})`,
+      ? `at worst ${delayText(found.worst)} (seed ${worst.seed})`
+      : `at worst never (${countText(never, "seed")}, such as seed ${worst.seed})`,
     ...(stepped === 0 ? [] : [`with steps meanwhile in ${countText(stepped, "seed")}`]),
   ];
   return sanitizeForTerminal(
-    `${worst.run.scenario}: ${parts.join(", ")}${doubt === undefined ? "" : `; caveat: ${doubt}`}`,
+    `${worst.scenario}: ${parts.join(", ")}${doubt === undefined ? "" : `; caveat: ${doubt}`}`,
   );
 }

@@ -2,7 +2,7 @@
 import { comparisonLines } from "../figures/comparison.ts";
 import type { Figures, TrafficFigures } from "../figures/figures.ts";
 import { figureText } from "../figures/table.ts";
-import { delayText, delayWords, figureLines, measuredDelays } from "../figures/text.ts";
+import { causeText, delayWords, figureLines, measuredDelays } from "../figures/text.ts";
 import { markup, type Markup } from "./markup.ts";
 import { spanText, type RunReport } from "./verdict-text.ts";
 
@@ -20,7 +20,7 @@ export function figureSummary({ figures, comparison }: RunReport, isOpen: boolea
 /** The slowest delays of each kind, and the traffic of each bolt. */
 export function figureTables(figures: Figures): Markup {
   const rows = measuredDelays(figures).flatMap(([name, { slowest }]) =>
-    slowest.map((delay) => [delayWords[name].title, figureText(delay.after_ms ?? "never", "ms"), delayText(delay)]),
+    slowest.map((delay) => [delayWords[name].title, figureText(delay.after_ms ?? "never", "ms"), causeText(delay)]),
   );
   return markup`<details><summary><h3>Figures in detail</h3></summary>
 ${rows.length === 0 ? "" : tableOf(["figure", "took", "what"], rows)}

@@ -3,7 +3,7 @@
  * whether it passed or not, and `never` counts as more than any number.
  */
 import { append } from "../../src/core/kernel/collections.ts";
-import { medianOfSorted } from "../figures/figures.ts";
+import { overRuns } from "../figures/figures.ts";
 import { figureNames, figureTable, type FigureName, type FigureUnit, type FigureValue } from "../figures/table.ts";
 import { repeatCommand } from "../report/verdict-text.ts";
 import { overridesAt, pointCount, settingsAt, type Axis } from "./grid.ts";
@@ -159,21 +159,17 @@ function statisticOf(
   runs: readonly PlacedRun[],
   read: (run: PlacedRun) => FigureValue,
 ): Omit<Statistic, "replay"> | null {
-  const sorted = runs
-    .flatMap((run) => {
-      const value = read(run);
-      return value === null ? [] : { run, size: value === "never" ? Infinity : value };
-    })
-    .sort((a, b) => (a.size === b.size ? Number(b.run.failed ?? 0) - Number(a.run.failed ?? 0) : b.size - a.size));
-  const [worst] = sorted;
-  if (worst === undefined) return null;
-  const sizes = sorted.map(({ size }) => size);
-  const median = medianOfSorted(sizes);
+  const found = overRuns(
+    runs.toSorted((a, b) => Number(b.failed ?? 0) - Number(a.failed ?? 0)),
+    read,
+  );
+  if (found === null) return null;
+  const { never, median, worst } = found;
   return {
-    seeds: sizes.length,
-    never: sizes.lastIndexOf(Infinity) + 1,
+    seeds: found.runs.length,
+    never,
     median: median === Infinity ? "never" : Number(median.toFixed(4)),
-    worst: worst.size === Infinity ? "never" : worst.size,
-    worst_seed: worst.run.seed,
+    worst: worst === Infinity ? "never" : worst,
+    worst_seed: found.runs[0].seed,
   };
 }

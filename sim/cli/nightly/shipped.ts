@@ -7,7 +7,7 @@ import { agentCount, endOf } from "../../scenario/bounds.ts";
 import type { Scenario } from "../../scenario/grammar.ts";
 import { boltNames } from "../../scenario/load.ts";
 import { earlierReleaseOf } from "../../scenario/releases.ts";
-import { writtenFiles } from "../fuzz-files.ts";
+import { writtenFiles } from "../scenario-files.ts";
 import type { Seed } from "../play-seeds.ts";
 
 const dayUs = 86_400_000_000;
