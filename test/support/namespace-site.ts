@@ -112,6 +112,17 @@ log: {format: json}
 
 /** Licenses and starts these servers, and makes one spanner of them. */
 export async function foundSpanner(sites: readonly [Site, ...Site[]], folder: string): Promise<void> {
+  await startLicensed(sites, folder);
+  const [first, ...others] = sites;
+  first.cli("spanner", "init", "--yes");
+  for (const site of others) {
+    const code = first.cli("spanner", "bolt", "invite").trim();
+    site.cli("spanner", "bolt", "join", "--code", code, "--yes");
+  }
+}
+
+/** Starts the servers with licenses of one authority, whose key goes into `folder`. */
+export async function startLicensed(sites: readonly Site[], folder: string): Promise<void> {
   const tools = { signatures: createEd25519(), nowMs: Date.now() };
   const authority = join(folder, "authority.key");
   const publicText = makeAuthority(authority, tools);
@@ -125,10 +136,4 @@ export async function foundSpanner(sites: readonly [Site, ...Site[]], folder: st
   const logs = (): string => sites.map((site) => site.log()).join("\n");
   const isReady = (): boolean => sites.every((site) => site.log().includes('"msg":"ready"'));
   await eventually(() => Promise.resolve(isReady()), waitTimeoutMs, logs);
-  const [first, ...others] = sites;
-  first.cli("spanner", "init", "--yes");
-  for (const site of others) {
-    const code = first.cli("spanner", "bolt", "invite").trim();
-    site.cli("spanner", "bolt", "join", "--code", code, "--yes");
-  }
 }

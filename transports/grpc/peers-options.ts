@@ -8,6 +8,7 @@ import type { Signer, Verifier } from "../../src/core/wire/signatures.ts";
 import { busyRefusal, strangerRefusal } from "../../src/core/wire/stream-refusals.ts";
 import type { OutboxLimits } from "./outbox.ts";
 import type { StreamEvents } from "./peer-stream.ts";
+import { portTimes, type PortTimes } from "./port-watch.ts";
 import type { ServerTls } from "./port.ts";
 
 export interface PeersOptions {
@@ -40,7 +41,7 @@ export interface PeersEvents extends Pick<StreamEvents, "onMessage" | "onRequest
 }
 
 /** All in ms. */
-export interface PeerTimes extends RedialTimes, SilenceTimes {
+export interface PeerTimes extends RedialTimes, SilenceTimes, PortTimes {
   /** The time to connect to one address. */
   readonly connect: number;
   /** The time for the whole hello. */
@@ -60,6 +61,7 @@ export const timesDefault: PeerTimes = {
   connect: 3_000,
   greeting: 5_000,
   ...redialTimes,
+  ...portTimes,
 };
 export const strangerReply = encodeFrame(strangerRefusal);
 export const busyReply = encodeFrame(busyRefusal);

@@ -1719,6 +1719,7 @@ export type Status = {
       readonly silent: number;
       readonly closed: number;
     };
+    /** Whether it can dial this bolt. Left out until it has said so, which a bolt before 0.6.0 never does. */ readonly reachesThisBolt?: boolean;
     /** Its clock less ours at its newest heartbeat, transit time included. */ readonly skewMs: number | null;
     readonly version: string | null;
     readonly addresses: {

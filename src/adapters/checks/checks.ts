@@ -24,6 +24,7 @@ import {
 } from "../status/trouble-text.ts";
 import { lintFindings, type LintInputs } from "./lint-checks.ts";
 import { pairFindings, type PairInputs } from "./pair-checks.ts";
+import { portFindings, type PortInputs } from "./port-checks.ts";
 import { versionFindings } from "./version-checks.ts";
 import { unservedFindings } from "./unserved-checks.ts";
 import { removalFindings } from "./removal-checks.ts";
@@ -40,7 +41,7 @@ import type { ChangePreview } from "../../core/protocol/server-changes.ts";
 import { failedMachineFindings } from "./failed-machine-checks.ts";
 
 /** Inputs that a status does not contain. A check whose inputs are missing reports less, or nothing. */
-export interface CheckInputs extends PairInputs, LintInputs, DiskCheckInputs, FleetInputs, TokenInputs {
+export interface CheckInputs extends PairInputs, LintInputs, DiskCheckInputs, FleetInputs, TokenInputs, PortInputs {
   readonly versions?: readonly VersionState[] | undefined;
   readonly time?: Parameters<typeof timeWarning>[0] | undefined;
   /** The names of the bolts whose journals were found broken. */
@@ -81,6 +82,7 @@ export function runChecks(status: StatusJson, inputs: CheckInputs): Finding[] {
     ...(status.lostDatabase === undefined ? [phaseFinding(status)] : []),
     ...nameFindings(status),
     ...(status.mode === "spanner" ? spannerFindings(status, inputs) : standaloneFindings(status, inputs)),
+    ...portFindings(status, inputs),
     ...pairFindings(status, inputs),
     ...fleetFindings(status, inputs),
     ...ephemeralFindings(inputs.ephemeral),

@@ -51,6 +51,7 @@ export const serverChecks = [
 export const boltChecks = [
   "peer",
   "link to",
+  "port of",
   "disk of",
   "bolt",
   "patterns of",

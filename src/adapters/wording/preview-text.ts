@@ -10,7 +10,7 @@ import { restPattern } from "../../core/roster/rest.ts";
 import { countText, namesText, shortId } from "./amount-text.ts";
 import { renewalCommand } from "./token-text.ts";
 
-/** `unknown`: the server gave no preview. */
+/** `unknown`: the server gave no preview. `port` is known only after a join. */
 export const warningSubjects = [
   "owners",
   "machine-addresses",
@@ -22,6 +22,7 @@ export const warningSubjects = [
   "access-tokens",
   "unknown",
   "runs",
+  "port",
 ] as const;
 
 export interface ChangeWarning {

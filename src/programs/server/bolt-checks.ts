@@ -12,7 +12,7 @@ import type { AccessTokens } from "../admin-api/access/access-tokens.ts";
 import { datedTokens } from "../admin-api/access/token-ends.ts";
 import { Monitor, type MonitorOptions } from "./monitor.ts";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
-import type { PeerLinks } from "../../adapters/checks/peer-links.ts";
+import type { Net } from "./net.ts";
 import type { ServerContext } from "./server-context.ts";
 import type { BoltId } from "../../core/kernel/id.ts";
 import type { DiskWatch } from "./disk-watch.ts";
@@ -31,7 +31,7 @@ interface ServerHooks extends Pick<MonitorOptions, "log" | "onEvent"> {
 export function monitorOf(
   bolt: Bolt,
   store: TimedStore,
-  links: PeerLinks,
+  net: Pick<Net, "links" | "ports">,
   { config, tls, database }: ServerContext,
   { disk, tokens, ...outlets }: ServerHooks,
 ): Monitor {
@@ -41,7 +41,8 @@ export function monitorOf(
     tls,
     clockMs: wallMs,
     inputs: (status) => ({
-      ...links.inputs(status, performance.now()),
+      ...net.links.inputs(status, performance.now()),
+      ...net.ports(),
       ...boltInputs(bolt, store),
       disk: disk.readings(),
       accessTokens: datedTokens(tokens()?.list() ?? []),

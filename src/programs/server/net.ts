@@ -22,6 +22,7 @@ import { hasInterface, interfaceAddress } from "../../../transports/udp-multicas
 import { hostOf } from "./listening.ts";
 import type { DropLabel } from "./metrics.ts";
 import { duplicateAdvice } from "../../adapters/wording/duplicate-text.ts";
+import type { PortInputs } from "../../adapters/checks/port-checks.ts";
 import { PeerLinks } from "../../adapters/checks/peer-links.ts";
 
 /** The driver's methods that the network calls. */
@@ -36,12 +37,13 @@ export interface Net {
   readonly grpcPort: number;
   /** Sends all that arrives to this driver. The log calls bolts by `nameOf`. */
   attach(driver: Arrivals, nameOf?: (bolt: BoltId) => string): void;
-  /** Adds the round trips and the breaks of the links to the bolts of a status. */
+  /** Adds what the links have shown to the bolts of a status. */
   withLinks(status: StatusReport): StatusReport;
   /** Datagrams dropped before they were decoded, by reason. */
   drops(): ReadonlyMap<DropLabel, number>;
   agents(): AgentsStats;
   readonly links: PeerLinks;
+  ports(): PortInputs;
   /** New connections get this certificate. */
   setTls(tls: TlsMaterial): void;
   close(): Promise<void>;
@@ -105,14 +107,17 @@ export async function openNet({ ctx, self, verifier, log, connectionsMax }: NetO
     grpcPort: port,
     links,
     attach: (attached, names = nameOf) => void ([driver, nameOf] = [attached, names]),
-    withLinks: (status) => ({
-      ...status,
-      bolts: status.bolts.map((bolt) =>
-        bolt.id === status.self
-          ? bolt
-          : { ...bolt, roundTripMs: rounded(peers.roundTripMs(bolt.id)), linkBreaks: links.breaksOf(bolt.id) },
-      ),
-    }),
+    ports: () => peers.ports(),
+    withLinks: (status) => {
+      const { ports } = peers.ports();
+      const bolts = status.bolts.map((bolt) => {
+        if (bolt.id === status.self) return bolt;
+        const reachesThisBolt = ports.get(bolt.id)?.reachesThisBolt;
+        const link = { roundTripMs: rounded(peers.roundTripMs(bolt.id)), linkBreaks: links.breaksOf(bolt.id) };
+        return { ...bolt, ...link, ...(reachesThisBolt !== undefined && { reachesThisBolt }) };
+      });
+      return { ...status, bolts };
+    },
     drops: () => dropsOf(group),
     agents: () => agents.stats(),
     setTls: (next) => peers.swapTls(serverTlsOf(next)),

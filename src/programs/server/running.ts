@@ -142,7 +142,7 @@ export class RunningServer {
       codec: this.#codec,
       observer: recorder,
     });
-    this.monitor = monitorOf(this.#bolt, store, net.links, ctx, {
+    this.monitor = monitorOf(this.#bolt, store, net, ctx, {
       disk: this.#disk,
       tokens: () => this.#tokens,
       log: options.log,

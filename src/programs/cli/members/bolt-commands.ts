@@ -7,6 +7,7 @@ import { wallText } from "../../../core/kernel/time.ts";
 import { claimTexts } from "../../../core/roster/rest.ts";
 import type { BoltJson } from "../../../adapters/status/status-json.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
+import { closedPortWarnings } from "./closed-port.ts";
 import { loadRecoveryKey, removeByRecoveryKey, type Removed } from "./recovery-key.ts";
 import {
   attachList,
@@ -42,7 +43,7 @@ import type { InviteJson } from "../../admin-api/verbs/members.ts";
 import { confirmRemoval, noteWhatIsLeft } from "../journal/what-goes.ts";
 import { explainSkippedRestart, noteRestRefused, overlapAdvice } from "./prepare.ts";
 import { askPreview, requireFullIds, reviewCut } from "./cut-preview.ts";
-import { Preview, type Warned } from "./preview.ts";
+import { Preview, showWarnings, type Warned } from "./preview.ts";
 import { joinAgain } from "./join-again.ts";
 import { momentOf } from "../option-values.ts";
 import { addBoltPush } from "../runs/push-commands.ts";
@@ -299,6 +300,7 @@ function addJoin(group: Command, host: CliHost): void {
     const { bolt, sponsor, admit, warnings } = await join().catch((caught: unknown) =>
       explainJoinRefusal(session, caught),
     );
+    const closed = dryRun ? [] : await closedPortWarnings(session);
     showOutcome(session, {
       would: "make this server join the spanner",
       done: "This server has joined the spanner.",
@@ -307,11 +309,12 @@ function addJoin(group: Command, host: CliHost): void {
         ["admitted by bolt", sponsor ?? "-"],
         ["recorded as row", admit ?? "-"],
       ],
-      json: { bolt, sponsor, admit, warnings },
+      json: { bolt, sponsor, admit, warnings: [...warnings, ...closed] },
       name: bolt,
     });
     if (dryRun) return;
     await noteRestRefused(session);
+    showWarnings(session, closed);
     session.note("Next: vigocli spanner status");
   });
 }

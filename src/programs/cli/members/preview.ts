@@ -40,9 +40,16 @@ export class Preview implements Warned {
   show(about?: ChangeWarning["about"]): void {
     if (this.#isShown) return;
     this.#isShown = true;
-    for (const { says, next } of this.warnings.filter((one) => about === undefined || one.about === about)) {
-      this.#session.note(`Warning: ${says}.`);
-      this.#session.note(`  Next: ${next}`);
-    }
+    showWarnings(
+      this.#session,
+      this.warnings.filter((one) => about === undefined || one.about === about),
+    );
+  }
+}
+
+export function showWarnings(session: Session, warnings: readonly ChangeWarning[]): void {
+  for (const { says, next } of warnings) {
+    session.note(`Warning: ${says}.`);
+    session.note(`  Next: ${next}`);
   }
 }

@@ -25,7 +25,8 @@ import {
   type InviteOptions,
   type JoinOptions,
 } from "../members/bolt-commands.ts";
-import { Preview, type Warned } from "../members/preview.ts";
+import { closedPortWarnings } from "../members/closed-port.ts";
+import { Preview, showWarnings, type Warned } from "../members/preview.ts";
 import { noteWhatIsLeft } from "../journal/what-goes.ts";
 import { addCopyCommands } from "./copy-commands.ts";
 import { addFailoverCommands } from "./failover-commands.ts";
@@ -166,13 +167,15 @@ function addJoin(peer: Command, host: CliHost): void {
     const { name } = await askPair(session);
     const { bolt, sponsor, admit, warnings } = await send();
     if (!options.dryRun) await awaitPairing(session);
+    const closed = options.dryRun ? [] : await closedPortWarnings(session);
     showOutcome(session, {
       would: `make ${name} join the server that invited it`,
       done: `Server ${name} has joined. Next: vigocli peer status`,
       facts: [["server", `${name} (${shortId(bolt)})`]],
-      json: { bolt, sponsor, admit, warnings },
+      json: { bolt, sponsor, admit, warnings: [...warnings, ...closed] },
       name,
     });
+    showWarnings(session, closed);
     if (!options.dryRun)
       session.note("Then back up both servers: an earlier backup restores a server that is not paired.");
   };

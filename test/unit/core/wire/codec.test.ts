@@ -70,6 +70,7 @@ test("the enums keep the numbers that released builds send", () => {
     EnvoyStatus: "no_data converged degraded failed",
     FleetPartKind: "changes outdated none",
     JournalFault: "shortened rewritten gap damaged",
+    MachineContact: "none local remote",
     MoveOrder: "start pause resume status activate cancel rebalance rebalance_stop rebalance_status",
     MoveReason: "ordered pattern spread pin",
     MoveStage: "promised moving arrived removed",

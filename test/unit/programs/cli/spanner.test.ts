@@ -2,10 +2,13 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import type { StatusJson } from "../../../../src/adapters/status/status-json.ts";
+import type { StatusReport } from "../../../../src/core/protocol/status.ts";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
 import { apiDescription } from "../../../../src/programs/admin-api/http/http-errors.ts";
 import type { AnswerJson } from "../../../../src/programs/admin-api/verbs.ts";
 import {
+  boltReport,
   east,
   genesis,
   inviteReport,
@@ -13,6 +16,7 @@ import {
   piped,
   runAt,
   statusAnswer,
+  statusReport,
   west,
   type Answers,
 } from "../../../support/cli-world.ts";
@@ -211,6 +215,30 @@ test("an invite goes to a file of mode 0600 with --out, and may be bound to a ke
 });
 
 const joined: Answers = () => json({ type: "joined", bolt: west, sponsor: east, admit: genesis, dryRun: false });
+
+test("a join ends with the warning about its closed port, and waits for no bolt that cannot tell", async () => {
+  const closed = { check: "port of west-1", result: "warning", says: "closed", next: "open it", bolt: west } as const;
+  const statuses = (version: string, ...later: Partial<StatusJson>[]): Answers => {
+    const bolts = [boltReport({ id: east, version }), boltReport({ version: "0.6.0" })];
+    const changes = [{}, ...later];
+    return (verb, input) =>
+      verb === "status"
+        ? json({
+            type: "status",
+            status: { ...statusReport({ self: west, bolts }), ...changes.shift() } as StatusReport,
+          })
+        : joined(verb, input);
+  };
+  const host = { pause: async () => true };
+  const line = "spanner bolt join --code text";
+  const shown = await runAt(line, statuses("0.6.0", {}, { findings: [closed] }), host);
+  expect([shown.code, shown.err]).toEqual([0, expect.stringContaining("Warning: closed.\n  Next: open it\n")]);
+  const { out } = await runAt(`${line} -o json`, statuses("0.6.0", { findings: [closed] }), host);
+  expect(JSON.parse(out)).toMatchObject({ warnings: [{ about: "port", says: "closed" }] });
+  const old = await runAt(line, statuses("0.5.0", { findings: [closed] }), host);
+  expect([old.code, old.asked.length]).toEqual([0, 2]);
+  expect(await runAt(line, statuses("0.6.0"), { pause: async () => false })).toMatchObject({ code: 0 });
+});
 
 test("join takes the invite from an argument, a file or stdin, and from exactly one of them", async () => {
   const folder = tempFolder();
