@@ -3,11 +3,13 @@ import { execFile } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import type { Command } from "commander";
+import { z } from "zod";
 import type { ErrorCode } from "../../src/core/kernel/errors/catalog.ts";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import { importedScenario, readEnvoys, readStatus, type LiveEnvoys } from "../scenario/imported.ts";
 import { decodeText } from "../../src/adapters/input/text.ts";
-import { ordinaryLimits, parseYaml } from "../../src/adapters/yaml/yaml-source.ts";
+import { readYaml } from "../../src/adapters/yaml/read-yaml.ts";
+import { ordinaryLimits } from "../../src/adapters/yaml/yaml-source.ts";
 import { notWrittenText } from "../host/out-file.ts";
 
 interface ImportOptions {
@@ -115,9 +117,10 @@ function readText(file: string, option: "status" | "envoys"): string | null {
 /** JSON is YAML too, and its reader names the line of a mistake. */
 function statusIn(text: string): ReturnType<typeof readStatus> {
   if (text.trim() === "") return { why: "it is empty" };
-  const parsed = parseYaml(text, { characters: statusBytesMax, depth: 32, nodes: 1_000_000 });
-  if (parsed.ok) return readStatus(parsed.source.value);
-  const [first] = parsed.complaints.map(({ place, message }) => `line ${place.line}: ${message.replace(/\.$/u, "")}`);
+  const limits = { characters: statusBytesMax, nodes: 1_000_000 };
+  const read = readYaml(text, { file: "status", schema: z.unknown(), limits });
+  if (read.ok) return readStatus(read.value);
+  const [first] = read.problems.map(({ line, message }) => `line ${line}: ${message.replace(/\.$/u, "")}`);
   return { why: `it is no JSON or YAML, at ${first ?? "its beginning"}` };
 }
 

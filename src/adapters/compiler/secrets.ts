@@ -27,7 +27,8 @@ type ProblemAt = (path: Path, complaint: Complaint) => Problem;
 
 const notYaml = "This is not YAML; write each secret as name: 'its value', in single quotes.";
 /** The complaints about pasted text. They name their cause, and quote nothing. */
-const ofPasting = /^(?:This line is Markdown|This is a no-break space|Tabs are not allowed)/u;
+const ofPasting =
+  /^(?:This line is Markdown|This is an? (?:no-break space|special space|invisible character)|Tabs are not allowed)/u;
 const places = "the content of a file, a line with `replaces`, or the `env` of a command";
 
 export class StacksSecrets {

@@ -6,6 +6,7 @@ import { z } from "zod";
 import { usualOfflinePercent } from "../checks/fleet-checks.ts";
 import { duration, percent } from "../yaml/amounts.ts";
 import { rowLimits } from "../../core/roster/row.ts";
+import { allowAnyCase } from "./letter-case.ts";
 import { pattern } from "./pattern-type.ts";
 import {
   filePath,
@@ -179,6 +180,6 @@ export type ServerFile = z.output<typeof serverFile>;
 
 /** The JSON Schema of server.yaml (draft 2020-12), for editors; keys with defaults are optional. */
 export function serverJsonSchema(): object {
-  const schema = z.toJSONSchema(serverFile, { io: "input" });
+  const schema = z.toJSONSchema(serverFile, { io: "input", override: ({ jsonSchema }) => allowAnyCase(jsonSchema) });
   return { ...schema, title: "server.yaml of Vigo Spanner" };
 }

@@ -66,10 +66,13 @@ export function multicastGroup(): z.ZodType<string, string> {
 /** `auto`, the name of a network interface, or its IPv4 address. */
 export function networkInterface(): z.ZodType<string, string> {
   const isInterface = (text: string): boolean => isIpv4(text) || /^(?![\d.]+$)[A-Za-z0-9_.@-]{1,15}$/.test(text);
-  return z.string().refine(isInterface, {
-    error: "This is neither the name of a network interface nor an IPv4 address.",
-    params: { allowed: "auto, a name such as eth0, or an address such as 127.0.0.1" },
-  });
+  return z
+    .string()
+    .refine(isInterface, {
+      error: "This is neither the name of a network interface nor an IPv4 address.",
+      params: { allowed: "auto, a name such as eth0, or an address such as 127.0.0.1" },
+    })
+    .overwrite((text) => (text.toLowerCase() === "auto" ? "auto" : text));
 }
 
 /** A path without control characters; relative ones are resolved by the loader. */

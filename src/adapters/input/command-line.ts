@@ -4,7 +4,7 @@
  */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import type { Command } from "commander";
+import type { Argument, Command, Option } from "commander";
 import { unquoted } from "../../core/kernel/pasted-text.ts";
 import { quoted, sanitizeForTerminal } from "../../core/kernel/text.ts";
 import { lintAddress } from "./address.ts";
@@ -24,6 +24,7 @@ const readers: ReadonlyMap<string, Reader> = new Map([
   ...["url", "address"].map((word) => [word, readAddress] as const),
   ...["key", "row", "hex", "pin", "id", "bolt", "envoy", "invite", "token"].map((word) => [word, unquoted] as const),
   ["sha256", readPin],
+  ["form", (text) => text.toLowerCase()],
 ]);
 
 /** Installs the readers on a program. A value that cannot be meant as typed becomes a usage error. */
@@ -33,6 +34,7 @@ export function readTypedValues(root: Command, workingFolder = "."): void {
     const reader = readers.get(placeholder);
     return reader === undefined || typeof value !== "string" ? value : reader(value, { root, workingFolder, name });
   };
+  root.hook("preSubcommand", (_root, command) => takeChoicesInAnyCase(command));
   root.hook("preAction", (_root, command) => {
     for (let owner: Command | null = command; owner !== null; owner = owner.parent) {
       for (const option of owner.options) {
@@ -47,6 +49,18 @@ export function readTypedValues(root: Command, workingFolder = "."): void {
       return String(read(text, name, name));
     });
   });
+}
+
+/** Commander checks a choice while it parses, before any reader has seen it. */
+function takeChoicesInAnyCase(command: Command): void {
+  const takers: readonly (Option | Argument)[] = [...command.options, ...command.registeredArguments];
+  for (const taker of takers) {
+    const { argChoices, parseArg } = taker;
+    if (argChoices === undefined || parseArg === undefined) continue;
+    const choiceOf = (text: string): string => argChoices.find((word) => word === text.toLowerCase()) ?? text;
+    taker.argParser((text: string, before: unknown) => parseArg(choiceOf(text), before));
+  }
+  command.commands.forEach(takeChoicesInAnyCase);
 }
 
 /** Collects the values of an option that may be repeated. */

@@ -6,12 +6,12 @@ import type { z } from "zod";
 import type { ErrorCode } from "../../core/kernel/errors/catalog.ts";
 import { Bug } from "../../core/kernel/assert.ts";
 import { validateValue, type PathComplaint } from "./complaints.ts";
+import { blameOddSpaces, oddSpaceOn } from "./odd-spaces.ts";
 import { createProblem, type Complaint, type Path, type Position, type Problem } from "./problem.ts";
 import {
   complaintLimit,
   ordinaryLimits,
   parseYaml,
-  noBreakSpace,
   type IsText,
   type YamlLimits,
   type YamlOutcome,
@@ -56,7 +56,7 @@ export type YamlResult<T> = YamlFile<T> | { readonly ok: false; readonly problem
 
 /** The file's value, or all that is wrong with it, in the order of its lines. Never throws, whatever the text. */
 export function readYaml<T>(text: string, reading: YamlOptions<T>): YamlResult<T> {
-  return judge(parse(text, reading), text, reading);
+  return readYamlAndPlain(text, reading).read;
 }
 
 /** The same, together with the value as it was before the schema saw it. */
@@ -65,7 +65,32 @@ export function readYamlAndPlain<T>(
   reading: YamlOptions<T>,
 ): { readonly read: YamlResult<T>; readonly plain: unknown } {
   const parsed = parse(text, reading);
-  return { read: judge(parsed, text, reading), plain: parsed.ok ? parsed.source.value : undefined };
+  const read = judge(parsed, text, reading);
+  return {
+    read: read.ok ? read : (byOddSpaces(text, reading) ?? read),
+    plain: parsed.ok ? parsed.source.value : undefined,
+  };
+}
+
+/** The no-break spaces that are at fault, in place of what follows from them; undefined if there are none. */
+function byOddSpaces<T>(text: string, reading: YamlOptions<T>): YamlResult<T> | undefined {
+  const { file, code = "CONFIG_INVALID" } = reading;
+  const problemsOf = (tried: string): readonly Problem[] => {
+    const read = judge(parse(tried, reading), tried, reading);
+    return read.ok ? [] : read.problems;
+  };
+  const { guilty, remaining } = blameOddSpaces(
+    text,
+    problemsOf,
+    ({ line, path, message }) => `${line} ${path} ${message}`,
+  );
+  if (guilty.length === 0) return undefined;
+  const problems = [...guilty.map((one) => createProblem(code, file, one.place, [], one)), ...remaining];
+  return { ok: false, problems: problems.sort(byPosition).slice(0, complaintLimit) };
+}
+
+function byPosition(a: Position, b: Position): number {
+  return a.line - b.line || a.column - b.column;
 }
 
 function judge<T>(parsed: YamlOutcome, text: string, reading: YamlOptions<T>): YamlResult<T> {
@@ -88,7 +113,7 @@ function judge<T>(parsed: YamlOutcome, text: string, reading: YamlOptions<T>): Y
     );
   });
   if (judged.ok && problems.length === 0) return { ok: true, value: judged.value, ...placesIn(text, code, reading) };
-  return { ok: false, problems: problems.sort((a, b) => a.line - b.line || a.column - b.column) };
+  return { ok: false, problems: problems.sort(byPosition) };
 }
 
 function parse<T>(text: string, { limits, isText, mayBeEmpty, schema }: YamlOptions<T>): YamlOutcome {
@@ -109,15 +134,9 @@ function isSection(schema: z.core.$ZodType | undefined, path: Path, isOptional =
   return def.type === "array" && isSection(def.element, rest);
 }
 
-/**
- * Names the likely cause (a no-break space, a key without a value) where the schema could only name the type it
- * expected.
- */
+/** Says that a key or an item has no value, where the schema could only name the type it expected. */
 function withCause(complaint: PathComplaint): PathComplaint {
   const { value, ...rest } = complaint;
-  const written = complaint.isKey ? complaint.path.at(-1) : value;
-  if (typeof written === "string" && /^(?:-|[\w-]+:)?\u00a0/u.test(written))
-    return { path: complaint.path, isKey: complaint.isKey, message: noBreakSpace };
   if (value !== null || complaint.isKey) return complaint;
   const what = typeof complaint.path.at(-1) === "number" ? "item" : "key";
   return { ...rest, message: `This ${what} has no value; take it out or give it one.` };
@@ -138,10 +157,14 @@ function placesIn<T>(
     if (!parsed.ok) throw new Bug("a file that was read cannot be read again");
     return parsed.source.positionOf(path);
   };
-  return {
-    positionOf,
-    problemAt: (path, complaint) => createProblem(code, reading.file, positionOf(path), path, complaint),
+  const problemAt = (path: Path, complaint: Complaint): Problem => {
+    const place = positionOf(path);
+    const odd = oddSpaceOn(text, place.line);
+    const message =
+      odd === undefined ? complaint.message : `${complaint.message} See column ${odd.place.column}: ${odd.message}`;
+    return createProblem(code, reading.file, place, path, { ...complaint, message });
   };
+  return { positionOf, problemAt };
 }
 
 function isWithin(path: Path, outer: Path): boolean {

@@ -128,8 +128,6 @@ const inOurWords: ReadonlyMap<string, string> = new Map([
 
 const bracketInText = 'A text with { or [ in it must be in quotes here, as in "find -exec rm {} +".';
 
-export const noBreakSpace = "This is a no-break space (U+00A0); YAML needs a plain one.";
-
 /** Ends reading early, when going on would cost much and reveal little. */
 class Enough extends Error {
   override readonly name: string = "Enough";
@@ -212,10 +210,7 @@ class YamlReader {
     });
     const documents = [...composer.compose(this.#tokens(), true, this.#text.length)];
     for (const { errors } of documents) {
-      for (const { pos, code } of errors.slice(0, 1)) {
-        this.#stopAtNoBreakSpace(pos[0]);
-        this.#stopAtTab(pos[0], code);
-      }
+      for (const { pos, code } of errors.slice(0, 1)) this.#stopAtTab(pos[0], code);
     }
     const linesWithVariable = new Set<number>();
     for (const document of documents) {
@@ -253,15 +248,6 @@ class YamlReader {
       : 'YAML reads { as the start of a map, so put this whole value in quotes, as in "{{ name }}".';
     this.#complain(message, from + found.index, []);
     return true;
-  }
-
-  /** Text that was copied from a web page often has no-break spaces, which look like blanks. */
-  #stopAtNoBreakSpace(errorAt: number): void {
-    const from = this.#lines.lineStarts[this.#place(errorAt).line - 2] ?? 0;
-    const near = this.#text.slice(from).split("\n", 3).join("\n");
-    const found = /(?:^ *-?|:)\u00a0/mu.exec(near);
-    if (found === null) return;
-    this.#stop(noBreakSpace, from + found.index + found[0].length - 1);
   }
 
   /** A tab ends a text or a list of several lines, and the parser then complains of what follows from that. */

@@ -4,7 +4,7 @@ import { limitForms } from "../../../sim/figures/bounds.ts";
 import { figureTable } from "../../../sim/figures/table.ts";
 import { scenarioSchema } from "../../../sim/scenario/grammar.ts";
 import { keysReadAtStart } from "../../adapters/config/reload.ts";
-import { serverJsonSchema } from "../../adapters/config/schema.ts";
+import { serverFile } from "../../adapters/config/schema.ts";
 import { required } from "../../core/kernel/assert.ts";
 import { errorOf, type ErrorTraits } from "../../core/kernel/errors/catalog.ts";
 import { commandErrors, policyErrors } from "../../core/kernel/errors/command-errors.ts";
@@ -42,13 +42,13 @@ export function referencePages(): Record<string, string> {
 
 function settingsPage(): string {
   const needsRestart = (key: string): boolean => keysReadAtStart.some((start) => `${key}.`.startsWith(`${start}.`));
-  const rows = settingsIn(serverJsonSchema()).map(({ key, field }) => [
+  const rows = settingsIn(z.toJSONSchema(serverFile, { io: "input" }) as Schema).map(({ key, field }) => [
     code(key),
     about(field),
     needsRestart(key) ? "restart" : "SIGHUP",
   ]);
   return page("Settings of server.yaml", [
-    "See [the guide](../operating/server.md#change-a-setting). Editors take [the schema](../schemas/server.schema.json).",
+    "See [the guide](../operating/server.md#change-a-setting). Editors take [the schema](../schemas/server.schema.json). Words such as `info`, `off` and `auto` may have any letter case; keys and units may not.",
     table(["key", "means", "applied by"], rows),
   ]);
 }

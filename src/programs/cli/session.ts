@@ -226,7 +226,8 @@ function formatOf(text: string): OutputFormat {
 }
 
 function colorOf(text: string): ColorMode {
-  if (text === "auto" || text === "always" || text === "never") return text;
+  const word = text.toLowerCase();
+  if (word === "auto" || word === "always" || word === "never") return word;
   throw badUsage("There is no such choice of color.", text, "--color auto|always|never");
 }
 

@@ -87,13 +87,12 @@ test("RD-2 a flood of errors is cut", () => {
   expect(refusals("a: &x 1\n".repeat(5_000)).length).toBeLessThanOrEqual(100);
 });
 
-test("a star without quotes and a no-break space are named, and CR alone ends lines", () => {
+test("a star without quotes is named, and CR alone ends lines", () => {
   for (const value of ["*", "*.example.com", "*/5 * * * *", "[*.a, *.b]"])
     expect(refusals(`a: ${value}\n`)).toEqual([
       expect.stringMatching(/^1:[45] A value that begins with \* must be in/u),
     ]);
   expect(valueOf("a: 5 * *\nb: |\n  * x\n")).toEqual({ a: "5 * *", b: "* x\n" });
-  expect(refusals("a:\u00a01\nb: 2\n")).toEqual([expect.stringContaining("1:3 This is a no-break space")]);
   expect(valueOf("# first\ra: 1\rb: 2\r")).toEqual({ a: 1, b: 2 });
 });
 
