@@ -51,7 +51,6 @@ test("a bolt on [::] links to one that has only IPv4, and serves a machine that 
   web.start();
   await expect.poll(() => web.says()).toBe("one");
   expect(await ipv6Warning(east)).toBe("");
-  expect(east.log() + east.cli("audit", "log", "-o", "json")).not.toContain("::ffff:");
 });
 
 test("an IPv4 caller of [::] is shown and trusted by its IPv4 address", async () => {

@@ -9,7 +9,11 @@ export function listenAddress(): z.ZodType<ListenAddress, string> {
   return z.string().transform((text, context) => {
     const address = parseListen(text);
     if (typeof address !== "string") return address;
-    context.addIssue({ code: "custom", message: address, params: { allowed: "for example :1530 or 127.0.0.1:1530" } });
+    context.addIssue({
+      code: "custom",
+      message: address,
+      params: { allowed: 'for example :1530, "[::]:1530" or 127.0.0.1:1530' },
+    });
     return z.NEVER;
   });
 }

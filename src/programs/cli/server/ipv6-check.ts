@@ -49,7 +49,7 @@ export async function ipv6Findings(config: ServerConfig, status: StatusJson, hos
   const next =
     settings.length === 0
       ? "restart vigosrv if server.yaml has changed, and let IPv6 through to these ports"
-      : `check that your firewall covers IPv6, set ${settings.join(" and ")}, and restart vigosrv. Or remove the AAAA record`;
+      : `check that your firewall covers IPv6, set ${settings.join(" and ")}, and restart vigosrv`;
   return [{ check: "IPv6", result: "warning", says, next }];
 }
 
