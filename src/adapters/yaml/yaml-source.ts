@@ -127,6 +127,7 @@ const inOurWords: ReadonlyMap<string, string> = new Map([
 ]);
 
 const bracketInText = 'A text with { or [ in it must be in quotes here, as in "find -exec rm {} +".';
+const bareAddress = 'YAML reads [ as the start of a list, so put this address in quotes, as in "[::]:1530".';
 
 /** Ends reading early, when going on would cost much and reveal little. */
 class Enough extends Error {
@@ -221,7 +222,9 @@ class YamlReader {
         if (at !== undefined) this.#openQuoteAt = undefined;
         const ours = /^Unexpected flow-(?:map|seq)-start at node end/u.test(message)
           ? bracketInText
-          : inOurWords.get(code);
+          : /^\]:\d/u.test(this.#text.slice(pos[0] - 1, pos[0] + 2))
+            ? bareAddress
+            : inOurWords.get(code);
         this.#complain(ours ?? sentence(message), at ?? pos[0], []);
       }
     }

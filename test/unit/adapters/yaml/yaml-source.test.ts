@@ -45,6 +45,11 @@ test.each([
     "? [a]\n: b\n",
     "1:3 A key must be a plain text; a value that begins with { must be in quotes.",
   ],
+  [
+    "an IPv6 address without quotes",
+    "a: [::]:1530\n",
+    '1:8 YAML reads [ as the start of a list, so put this address in quotes, as in "[::]:1530".',
+  ],
   ["a control character", "a: 1\nb: x\u0007\n", "2:5 This control character is not allowed in a file."],
 ])("RD-1 T47 %s is refused, with its place", (_what, text, told) => {
   expect(refusals(text)).toContain(told);
