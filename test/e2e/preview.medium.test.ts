@@ -111,7 +111,10 @@ test("GR-7 GR-8 GR-9 each change of servers says what it costs, and its remedies
   await runOnce(off);
   await expect.poll(() => warned(east)).toEqual([]);
 
-  // It leaves.
+  // It leaves. West can claim its patterns once it has heard of the drain.
+  const marks = async () =>
+    expectAnswer(await west.ask("status", {}), "status").status.bolts.flatMap((one) => one.marks);
+  await expect.poll(marks).toContain("draining");
   await ok(west, `${prepare} --patterns *.west.example.com,*.east.example.com,*.org`);
   await ok(west, "config reload");
   await ok(east, "spanner pin x.example.net --to east");

@@ -43,8 +43,12 @@ export function lost(then: Json, now: Json, place = ""): string[] {
     const kept = then["check"] === "fleet" && "count" in then ? { ...then, count: "~number" } : then;
     return Object.entries(kept).flatMap(([name, value]) => lost(value, now[name], `${place}.${name}`));
   }
-  // Checks that came later stand behind those of the release.
-  if (Array.isArray(then) && Array.isArray(now) && (then.length === now.length || key === "findings")) {
+  // Checks and warnings that came later stand behind those of the release.
+  if (
+    Array.isArray(then) &&
+    Array.isArray(now) &&
+    (then.length === now.length || key === "findings" || key === "warnings")
+  ) {
     return then.flatMap((item, at) => lost(item, now[at], `${place}[${at}]`));
   }
   const isKept = typeof then === "string" && then.startsWith("~") ? kindOf(now) === then : same(then, now);

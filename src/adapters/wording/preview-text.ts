@@ -36,23 +36,24 @@ export interface ChangeWarning {
 
 const namesMax = { said: 10, listed: 1_000 };
 
-export function previewWarnings(preview: ChangePreview): ChangeWarning[] {
+type AccessToken = Readonly<Record<"name" | "role", string>>;
+
+/** `accessTokens` are those of a server that leaves. Warnings keep their released positions, so newer ones go last. */
+export function previewWarnings(preview: ChangePreview, accessTokens: readonly AccessToken[] = []): ChangeWarning[] {
   return [
     ...ownerWarnings(preview),
     ...machineWarnings(preview),
     ...preview.strandedTokens.map((token) => strandedTokenWarning(token, preview)),
     ...preview.endingTokens.map((token) => endingTokenWarning(token, preview)),
-    ...runWarnings(preview),
     ...pinWarnings(preview),
     ...versionWarnings(preview),
     ...policyWarnings(preview),
+    ...accessTokenWarnings(accessTokens),
+    ...runWarnings(preview),
   ];
 }
 
-/** For the access tokens of a server that leaves. */
-export function accessTokenWarnings(
-  tokens: readonly { readonly name: string; readonly role: string }[],
-): ChangeWarning[] {
+function accessTokenWarnings(tokens: readonly AccessToken[]): ChangeWarning[] {
   return tokens.map(({ name, role }) => ({
     about: "access-tokens",
     says: `the access token ${name} works only on this server, and ends with it`,

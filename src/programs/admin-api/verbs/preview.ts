@@ -1,7 +1,7 @@
 /** The verb that says what a change of servers would cost. It adds what only the server knows to the bolt's preview. */
 import { z } from "zod";
 import { strings } from "../../../adapters/status/json.ts";
-import { accessTokenWarnings, previewWarnings, warningSubjects } from "../../../adapters/wording/preview-text.ts";
+import { previewWarnings, warningSubjects } from "../../../adapters/wording/preview-text.ts";
 import { Bug } from "../../../core/kernel/assert.ts";
 import { allows } from "../../../core/protocol/access.ts";
 import { endsMembership, serverChanges, takesBoltOut } from "../../../core/protocol/server-changes.ts";
@@ -50,7 +50,7 @@ export const previewVerbs = {
         endsMembership(change) && preview.isThisServer && allows(actor.role, accessVerbs["auth-token-list"].role);
       // The admin token was made by nobody, and every server has its own.
       const ending = namesAccess ? tokens.list().filter((one) => one.state === "active" && one.createdMs !== null) : [];
-      return { answer: "preview" as const, warnings: [...previewWarnings(preview), ...accessTokenWarnings(ending)] };
+      return { answer: "preview" as const, warnings: previewWarnings(preview, ending) };
     },
   }),
 };
