@@ -6,7 +6,7 @@ import type { PortReading } from "../../src/adapters/checks/port-checks.ts";
 import { AgentConnection } from "../../transports/grpc/agent-connection.ts";
 import type { PeerTimes } from "../../transports/grpc/peers-options.ts";
 import { TestAgent } from "../support/agent-port.ts";
-import { PeerEnd } from "../support/peer-ends.ts";
+import { PeerEnd, unknownTls } from "../support/peer-ends.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
 
 const often = { portProbeGap: 100, portSettle: 0, portAnswer: waitTimeoutMs };
@@ -74,6 +74,23 @@ test("TR-122 a stranger is not probed, and a member only once within the gap, wh
   // The old verdict is withdrawn by the same look that would begin a probe.
   await expect.poll(() => seenBy(west)?.reachesThisBolt).toBeUndefined();
   expect([port.connections, other.connections, seenBy(east)?.failure]).toEqual([1, 0, null]);
+});
+
+test("a pin that arrives after the probe keeps its verdict, unless that was about the certificate", async () => {
+  const daily = { ...often, portProbeGap: 86_400_000 };
+  const port = await gate();
+  const joining = await linkedFrom(port.address, daily);
+  joining.east.keep([unknownTls(joining.west.address({ grpc: [port.address] }))]);
+  await expect.poll(() => joining.seenBy(joining.west)?.reachesThisBolt).toBe(false);
+  joining.admit();
+  expect(joining.seenBy(joining.east)?.failure).toContain(port.address);
+
+  const { east, west, admit, seenBy } = await linkedFrom(port.address, daily);
+  port.to = west;
+  east.keep([{ ...unknownTls(west.address({ grpc: [port.address] })), tlsPin: east.tls.pin }]);
+  await expect.poll(() => seenBy(west)?.reachesThisBolt).toBe(false);
+  admit();
+  await expect.poll(() => seenBy(west)?.reachesThisBolt).toBeUndefined();
 });
 
 test("T9 a link-local address of a peer is not probed", async () => {

@@ -38,7 +38,7 @@ export interface WatchedPeer {
   readonly stream: PeerStream | null;
 }
 
-/** What is known of one process of a peer, at the addresses and with the certificate in `of`. */
+/** What is known of one process of a peer, at the addresses in `of`. */
 interface Verdict {
   readonly of: string;
   readonly atMs: number;
@@ -46,6 +46,8 @@ interface Verdict {
   readonly failure: string | null;
   /** The IP address and port at which its certificate was seen. */
   readonly at: string | null;
+  /** The pin that a certificate there did not fit. Any other verdict outlasts a change of the pin, as at a join. */
+  readonly unfitPin?: string | null;
 }
 
 interface Watch {
@@ -94,11 +96,11 @@ export class PortWatch {
   }
 
   readingOf(address: PeerAddress, stream: PeerStream): PortReading {
-    const verdict = this.#watches.get(address.bolt)?.verdict;
+    const verdict = this.#watches.get(address.bolt)?.verdict ?? null;
     const { isReached, machineContact } = stream.heardOfPorts;
     const contacts = Object.keys(wireContacts) as MachineContact[];
     return {
-      failure: verdict?.of === subjectOf(address, stream) ? verdict.failure : null,
+      failure: isCurrent(verdict, address, stream) ? verdict.failure : null,
       reachesThisBolt: isReached,
       machineContact: contacts.find((contact) => wireContacts[contact] === machineContact),
     };
@@ -136,11 +138,13 @@ export class PortWatch {
         // Where the certificate was seen before, a handshake would only cost traffic.
         if (at === before?.at) socket.destroy();
         else await checkCertificate(socket, host, peer, connectMs);
-        return { at, failure: null };
+        return { at: peer.tlsPin === null ? null : at, failure: null };
       },
-    }).catch(({ message, cause }: DialFailed) =>
+    }).catch(({ message, cause, isWrongIdentity }: DialFailed) =>
       // This bolt's own name server says nothing about the peer.
-      systemCode(cause) === "EAI_AGAIN" ? null : { at: null, failure: message },
+      systemCode(cause) === "EAI_AGAIN"
+        ? null
+        : { at: null, failure: message, ...(isWrongIdentity && { unfitPin: peer.tlsPin }) },
     );
     this.#probes.delete(cancel);
     watch.isProbing = false;
@@ -152,7 +156,7 @@ export class PortWatch {
 /** Drops a verdict that is out of date, and takes a stream that this bolt has just dialed as a probe. */
 function followLink(watch: Watch, peer: PeerAddress, stream: PeerStream, settleMs: number): NonNullable<Watch["link"]> {
   const of = subjectOf(peer, stream);
-  if (watch.verdict?.of !== of) watch.verdict = null;
+  if (!isCurrent(watch.verdict, peer, stream)) watch.verdict = null;
   if (watch.link?.stream === stream) return watch.link;
   const nowMs = performance.now();
   if (stream.identity.dialledByUs) watch.verdict = { of, atMs: nowMs, failure: null, at: watch.verdict?.at ?? null };
@@ -160,8 +164,14 @@ function followLink(watch: Watch, peer: PeerAddress, stream: PeerStream, settleM
   return watch.link;
 }
 
-function subjectOf({ grpc, tlsPin }: PeerAddress, { identity }: PeerStream): string {
-  return [identity.process, tlsPin, ...grpc].join(" ");
+function isCurrent(verdict: Verdict | null, peer: PeerAddress, stream: PeerStream): verdict is Verdict {
+  return (
+    verdict?.of === subjectOf(peer, stream) && (verdict.unfitPin === undefined || verdict.unfitPin === peer.tlsPin)
+  );
+}
+
+function subjectOf({ grpc }: PeerAddress, { identity }: PeerStream): string {
+  return [identity.process, ...grpc].join(" ");
 }
 
 /** Sends the note if it differs from the last. Only a peer that cannot dial this bolt is told of its machines. */
