@@ -47,7 +47,8 @@ export function overrides(text: string, before: readonly string[] = []): readonl
 }
 
 export function format(text: string): OutputFormat {
-  if (text === "text" || text === "json" || text === "jsonl") return text;
+  const word = text.toLowerCase();
+  if (word === "text" || word === "json" || word === "jsonl") return word;
   throw new InvalidArgumentError("Formats are text, json and jsonl.");
 }
 

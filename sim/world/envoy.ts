@@ -640,7 +640,7 @@ export class SimEnvoy implements AgentPorts {
 
   #waitingAgent(): Download["agent"] {
     return {
-      onAwaiting: (file) => this.#driver?.onAwaiting(file, true),
+      onAwaiting: (file) => this.#driver?.onAwaiting(file),
       checkIn: () => this.#driver?.onPush(),
       isInContact: () => this.#driver?.isInContact() === true,
     };

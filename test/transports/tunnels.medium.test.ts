@@ -19,12 +19,23 @@ test("TR-111 a backup and an upload go on while buffers hide their bytes, and an
     },
   });
   const token = tokenFor(server, "owner");
-  const clientAt = (port: number): AdminClient =>
-    new AdminClient({ server: `https://127.0.0.1:${port}`, trust: { pin: server.pin }, token, timeoutMs: 10_000 });
+  const clientAt = (port: number, hasTimeout = false): AdminClient =>
+    new AdminClient({
+      server: `https://127.0.0.1:${port}`,
+      trust: { pin: server.pin },
+      token,
+      timeoutMs: 10_000,
+      hasTimeout,
+    });
   // This line takes the whole upload at once, and needs 35 seconds to pass it on.
   const tunnel = await SlowLine.to(server.port);
   tunnel.bytesPerS = 4_000;
   const uploaded = clientAt(tunnel.port).ask("config-upload", { bytes: "00".repeat(70_000) });
+  const stuck = await SlowLine.to(server.port);
+  stuck.bytesPerS = 2_000;
+  const bounded = clientAt(stuck.port, true)
+    .ask("config-upload", { bytes: "00".repeat(70_000) })
+    .catch(String);
   const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
   const asked = request({
     host: "127.0.0.1",
@@ -41,5 +52,6 @@ test("TR-111 a backup and an upload go on while buffers hide their bytes, and an
   await expect.poll(another, { timeout: waitTimeoutMs, interval: 4_000 }).toBe(backupBytes);
   // This server has read all of the upload, and takes no files.
   expect(await uploaded).toMatchObject({ answer: "refused" });
+  expect(await bounded).toContain("TIMEOUT");
   expect((await buffer(hidden)).length).toBe(backupBytes);
 });

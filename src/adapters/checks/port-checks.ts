@@ -6,7 +6,7 @@ import type { Finding } from "../status/finding.ts";
 import type { BoltJson, StatusJson } from "../status/status-json.ts";
 import { namesText } from "../wording/amount-text.ts";
 
-/** From where agents have connected to a bolt since its start: not at all, only from its own host, or from others. */
+/** From where a bolt's agents connect: not at all since its start, perhaps only from its own host, or from others. */
 export type MachineContact = "none" | "local" | "remote";
 
 /** What the stream to one peer has shown. */
@@ -41,17 +41,12 @@ export function portFindings({ bolts, self }: StatusJson, { ports, machineContac
   });
 }
 
-/**
- * An agent on the bolt's own host gets through any firewall. It counts only if no other is missing, or if there are
- * several, which then come through a tunnel.
- */
+/** An agent on the bolt's own host gets through any firewall. Several from there come through a tunnel. */
 function isReachedByMachines(
   { counters: { envoys, offline } }: BoltJson,
   contact: MachineContact | undefined,
 ): boolean {
-  const online = envoys - offline;
-  if (online <= 0 || contact === "none") return false;
-  return contact !== "local" || offline === 0 || online > 1;
+  return contact !== "none" && envoys - offline > (contact === "local" ? 1 : 0);
 }
 
 function warning({ id, name }: BoltJson, says: string, next: string): Finding {

@@ -148,7 +148,7 @@ export type AgentInput =
   /** A bolt has answered a request of the run for a part of a file. */
   | { readonly type: "downloading" }
   /** The run begins to wait for a file, has more of it, or with null waits no longer. */
-  | { readonly type: "awaiting"; readonly file: AwaitedFile | null; readonly canResume: boolean }
+  | { readonly type: "awaiting"; readonly file: AwaitedFile | null }
   /** The connection to its owner, over which pushes come, is gone. */
   | { readonly type: "disconnected" };
 

@@ -51,7 +51,6 @@ const shownAfter = ofMs(5_000);
 interface Waiting {
   /** Undefined between two files. */
   download: RunDownload | undefined;
-  canResume: boolean;
   /** Null once it has been shown. */
   showAt: Micros | null;
 }
@@ -268,14 +267,13 @@ export class Work {
     return this.#waiting?.download;
   }
 
-  onAwaiting(file: AwaitedFile | null, canResume: boolean, now: Micros): readonly AgentEffect[] {
+  onAwaiting(file: AwaitedFile | null, now: Micros): readonly AgentEffect[] {
     if (this.#applying === null) return noEffects;
     const policyVersion = this.#applying.version;
     const download =
       file === null ? undefined : { ...file, name: file.name.slice(0, runLimits.idBytes), policyVersion };
     this.#waiting = {
       download,
-      canResume,
       showAt: this.#waiting === null ? after(now, shownAfter) : this.#waiting.showAt,
     };
     return this.giveWayIfDue(now);
@@ -291,7 +289,7 @@ export class Work {
 
   /** Ends a run that waits for a file, if another catalog would be applied at once (FI-14). */
   giveWayIfDue(now: Micros): readonly AgentEffect[] {
-    if (this.#waiting?.download === undefined || !this.#waiting.canResume) return noEffects;
+    if (this.#waiting?.download === undefined) return noEffects;
     if (this.#ending !== null || this.#isUndoing || now < this.pausedUntil) return noEffects;
     const next = this.#target()?.catalog ?? null;
     if (next === null || next.fingerprint === this.#applying?.catalog?.fingerprint) return noEffects;

@@ -122,9 +122,9 @@ export class AgentDriver extends PausingAgent {
     this.#feed(downloading);
   }
 
-  /** `canResume`: a later run would go on with this download, so this one may give way. */
-  onAwaiting(file: AwaitedFile | null, canResume: boolean): void {
-    this.#feed({ type: "awaiting", file, canResume });
+  /** The run begins to wait for a file, has more of it, or with null waits no longer. */
+  onAwaiting(file: AwaitedFile | null): void {
+    this.#feed({ type: "awaiting", file });
   }
 
   /** The connection to the bolt was lost while no request was open on it. */

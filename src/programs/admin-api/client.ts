@@ -47,7 +47,13 @@ export type Target = TlsTarget | SocketTarget;
 /** Called for each answer that says that the token ends soon. */
 export type OnTokenEnding = (leftMs: number) => void;
 /** `timeoutMs` is the wait for an answer. A large request or answer takes as long as its bytes keep moving (TR-111). */
-export type ClientOptions = Target & { readonly timeoutMs: number; readonly onTokenEnding?: OnTokenEnding | undefined };
+export type ClientOptions = Target & { readonly timeoutMs: number } & SessionOptions;
+
+export interface SessionOptions {
+  /** The user has chosen the timeout, so bytes that may wait unseen in a tunnel do not prolong it. */
+  readonly hasTimeout?: boolean;
+  readonly onTokenEnding?: OnTokenEnding;
+}
 
 /** Tells how many bytes have come of a transfer that the server must wait for before it can answer. */
 export type Progress = () => Promise<number>;
@@ -168,13 +174,15 @@ export class AdminClient {
     take: (response: IncomingMessage, timer: TransferTimer) => Promise<T>,
     progress?: Progress,
   ): Promise<T> {
-    const { timeoutMs } = this.#options;
+    const { timeoutMs, hasTimeout = false } = this.#options;
     const late = new AbortController();
     const deadline = late.signal;
     const timer = new TransferTimer(timeoutMs, () => late.abort());
     const { server, origin, socket, credentials } = await this.#open(this.#options, deadline);
     const url = new URL(path, origin);
     const request = url.protocol === "http:" ? requestPlain : requestTls;
+    const mayBeBuffered = !hasTimeout && url.protocol === "https:";
+    const onSent = (bytes: number): void => (mayBeBuffered ? timer.onWritten(bytes) : timer.onBytes(bytes));
     if (progress !== undefined) timer.follow(progress, Math.min(timeoutMs, transferLimits.stallMs) / 3);
     return new Promise<T>((resolve, reject) => {
       const headers = {
@@ -198,7 +206,7 @@ export class AdminClient {
       });
       sent.on("error", lost);
       if (body === null || body.length <= smallBodyBytes) sent.end(body ?? undefined);
-      else void sendBody(sent, Buffer.from(body), timer).then(() => timer.allow(timeoutMs));
+      else void sendBody(sent, Buffer.from(body), onSent).then(() => timer.allow(timeoutMs));
     }).finally(() => timer.stop());
   }
 
@@ -323,11 +331,11 @@ function jsonIn(text: string): unknown {
   }
 }
 
-async function sendBody(sent: ClientRequest, body: Uint8Array, timer: TransferTimer): Promise<void> {
+async function sendBody(sent: ClientRequest, body: Uint8Array, onSent: (bytes: number) => void): Promise<void> {
   for (const piece of piecesOf(body)) {
     await new Promise((resolve) => sent.write(piece, resolve));
     if (sent.destroyed) return;
-    timer.onWritten(piece.length);
+    onSent(piece.length);
   }
   sent.end();
 }

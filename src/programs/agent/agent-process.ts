@@ -157,9 +157,8 @@ export class AgentProcess {
     if (!this.#isStopped) this.#run(() => this.#driver.onDownloading());
   }
 
-  /** The run begins to wait for a file, has more of it, or with null waits no longer. */
-  onAwaiting(file: AwaitedFile | null, canResume: boolean): void {
-    if (!this.#isStopped) this.#run(() => this.#driver.onAwaiting(file, canResume));
+  onAwaiting(file: AwaitedFile | null): void {
+    if (!this.#isStopped) this.#run(() => this.#driver.onAwaiting(file));
   }
 
   checkIn(): void {

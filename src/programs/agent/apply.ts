@@ -54,6 +54,7 @@ import { Dnf } from "./resources/packages/dnf.ts";
 import { labelOwn, restoreLabels, unlabeled } from "./resources/files/labels.ts";
 import { PathConditions } from "./path-conditions.ts";
 import { makeParents, parentRights } from "./resources/files/parent-folders.ts";
+import { Fetches } from "./resources/downloads/fetches.ts";
 
 /** The detail of a resource that a stop of the agent has kept from its turn. */
 export const agentStopsText = "the agent stops";
@@ -80,6 +81,8 @@ export interface ApplyOptions extends Pick<JobOptions, "uptime"> {
   readonly defer: (step: DeferredStep) => void;
   /** Fetches the files that resources name by `source`; a dry run fetches none. */
   readonly download?: Download;
+  /** The downloads from URLs that a run which gave way has left. */
+  readonly fetches?: Fetches;
   /** Follows a download from a URL; null at its end. */
   readonly onFetching?: ResourceContext["downloads"]["onFetching"];
   /** Without this option, resources that undo each other are not detected. */
@@ -132,18 +135,21 @@ const sliceMs = 20;
  */
 export async function apply(resources: readonly Resource[], options: ApplyOptions): Promise<ApplyResult> {
   const report = new ApplyReport();
-  const error = await applyInto(report, resources, options);
-  const { stateFolder, dryRun, local, withdrawn } = options;
+  const { stateFolder, dryRun, local, withdrawn, fetches = new Fetches() } = options;
+  const error = await applyInto(report, resources, { ...options, fetches });
+  if (!hasGivenWay(withdrawn)) fetches.keepOnly([]);
   if (stateFolder !== null && !dryRun && local === undefined)
     carryChanges(report, stateFolder, hasGivenWay(withdrawn) && error === null && report.counts().failed === 0);
   return { counts: report.counts(), outcomes: report.outcomes(), error };
 }
 
+type RunOptions = ApplyOptions & { readonly fetches: Fetches };
+
 /** Returns the error that has ended the run, or null. */
 async function applyInto(
   report: ApplyReport,
   resources: readonly Resource[],
-  options: ApplyOptions,
+  options: RunOptions,
 ): Promise<string | null> {
   let tree: FileTree | undefined;
   try {
@@ -216,7 +222,7 @@ class ApplyRun {
 
   /** `isPolicy` is false for an empty catalog that stands in for one which is not applied. */
   constructor(
-    options: ApplyOptions,
+    options: RunOptions,
     tree: FileTree,
     refreshes: PendingRefreshes,
     catalog: readonly Resource[],
@@ -236,7 +242,9 @@ class ApplyRun {
     if (!options.dryRun) secrets.save();
     const unchecked = new UncheckedFiles(tree, options.stateFolder);
     const accounts = new Accounts(run, options);
-    const downloads = { folder: options.stateFolder, cancel: options.cancel, onFetching: options.onFetching };
+    const { fetches, onFetching } = options;
+    fetches.keepOnly(catalog);
+    const downloads = { folder: options.stateFolder, cancel: options.cancel, fetches, onFetching };
     const { hasSystemd = existsSync("/run/systemd/system"), withdrawn } = options;
     const apt = new Apt(run, { withdrawn });
     const values = new Map<string, string>(Object.entries(options.values));

@@ -38,6 +38,7 @@ export interface CatalogRunOptions extends Pick<
   | "defer"
   | "onResult"
   | "download"
+  | "fetches"
   | "onFetching"
   | "local"
 > {

@@ -27,6 +27,7 @@ import { termsText } from "../../adapters/wording/pause-text.ts";
 import { byClock, type Pause } from "../../core/roster/pause-rows.ts";
 import type { ApplyOptions } from "./apply.ts";
 import { DownloadNote } from "./download-note.ts";
+import { Fetches } from "./resources/downloads/fetches.ts";
 
 /** Connections to bolts. */
 export interface Connections {
@@ -87,7 +88,7 @@ export interface RunningAgent {
     version: number,
     shutdown: AbortSignal,
     withdrawn: AbortSignal,
-  ): Pick<ApplyOptions, "download" | "onFetching">;
+  ): Pick<ApplyOptions, "download" | "fetches" | "onFetching">;
   /** Resolves when the current run and `others` have ended. The connections stay open until then. */
   stop(others?: Promise<void>): Promise<void>;
 }
@@ -207,16 +208,17 @@ function downloaderOf(
   options: Pick<DownloadOptions, "send" | "verifier">,
 ): RunningAgent["downloader"] {
   const onAnswer = (): void => agent.onDownloading();
+  const fetches = new Fetches();
   let downloads: BoltDownloads | undefined;
   return (policyVersion, shutdown, withdrawn) => {
     const earlier = downloads?.unfinished() ?? null;
     downloads = undefined;
-    const onAwaiting = (file: AwaitedFile | null, canResume: boolean): void => {
+    const onAwaiting = (file: AwaitedFile | null): void => {
       note.set(file && { ...file, policyVersion });
-      agent.onAwaiting(file, canResume);
+      agent.onAwaiting(file);
     };
     const waiting: DownloadOptions["agent"] = {
-      onAwaiting: (file) => onAwaiting(file, true),
+      onAwaiting,
       checkIn: () => agent.checkIn(),
       isInContact: () => agent.isInContact(),
     };
@@ -227,7 +229,7 @@ function downloaderOf(
       downloads ??= new BoltDownloads({ ...ofRun, hostname, endpoints: endpointsFor(place) });
       return downloads.fetch(source, following);
     };
-    return { download, onFetching: (file) => onAwaiting(file, false) };
+    return { download, fetches, onFetching: onAwaiting };
   };
 }
 

@@ -7,7 +7,7 @@ import { setTimeout } from "node:timers/promises";
 import { dial, openTcp, type AddressFilter } from "../../adapters/os/dialer.ts";
 import { workingFolder } from "../../adapters/os/working-folder.ts";
 import type { AnswerJson, VerbInput, VerbName } from "../admin-api/verbs.ts";
-import { AdminClient, type OnTokenEnding, type Progress, type Target } from "../admin-api/client.ts";
+import { AdminClient, type SessionOptions, type Progress, type Target } from "../admin-api/client.ts";
 
 const connectMs = 2_000;
 const interrupted = new AbortController();
@@ -27,8 +27,8 @@ export const processHost: CliHost = {
   homeFolder: homedir(),
   hostname: hostname(),
   nowMs: () => Date.now(),
-  connect: (target, timeoutMs, onTokenEnding) => {
-    const client = new AdminClient({ ...target, timeoutMs, onTokenEnding });
+  connect: (target, timeoutMs, options) => {
+    const client = new AdminClient({ ...target, timeoutMs, ...options });
     return (...asked) => client.ask(...asked);
   },
   dial: (addresses, filter) =>
@@ -82,7 +82,7 @@ export interface CliHost {
   /** As the operating system gives it. */
   readonly hostname: string;
   readonly nowMs: () => number;
-  readonly connect: (target: Target, timeoutMs: number, onTokenEnding?: OnTokenEnding) => Ask;
+  readonly connect: (target: Target, timeoutMs: number, options?: SessionOptions) => Ask;
   /** Which of a server's addresses, each HOST:PORT, takes a connection, or why none does. */
   readonly dial: (
     addresses: readonly string[],

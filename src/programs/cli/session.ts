@@ -102,15 +102,17 @@ export class Session {
 
   /** A way to ask this server. If the token ends soon, a note says so once. */
   connect(target: Target): Ask {
+    const { hasTimeout } = this;
     if ("token" in target && target.token.startsWith(signInTokenPrefix))
-      return askSignedIn(target, (login) => this.host.connect(login, this.timeoutMs), this);
-    return this.host.connect(target, this.timeoutMs, (leftMs) => {
+      return askSignedIn(target, (login) => this.host.connect(login, this.timeoutMs, { hasTimeout }), this);
+    const onTokenEnding = (leftMs: number): void => {
       // With these formats a refusal is JSON on stderr, which a program may read as a whole.
       if (this.#hasNotedTokenEnd || this.format === "json" || this.format === "jsonl") return;
       this.#hasNotedTokenEnd = true;
       const next = "have an owner run `vigocli auth token rotate NAME`, then run vigocli login HOST --token-file FILE";
       this.note(`Warning: your token expires in ${ageText(leftMs)}. Next: ${next}`);
-    });
+    };
+    return this.host.connect(target, this.timeoutMs, { hasTimeout, onTokenEnding });
   }
 
   /** Redirects the output for --watch, and drops notes; null: back to stdout. */

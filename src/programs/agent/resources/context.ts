@@ -21,6 +21,7 @@ import type { RunSecrets } from "../run-secrets.ts";
 import type { Ensure } from "../../../core/policy/kinds/shared-fields.ts";
 import type { Dnf } from "./packages/dnf.ts";
 import type { AwaitedFile } from "../../../core/fleet-model/run.ts";
+import type { Fetches } from "./downloads/fetches.ts";
 
 /** The files of the machine; in a dry run as earlier resources would have left them. */
 export type Tree = Pick<FileTree, "root" | "shown" | "within" | "inFolder" | "list" | "folderStatus" | "requireFolder">;
@@ -51,6 +52,7 @@ export interface ResourceContext {
   readonly downloads: {
     readonly folder: string | null;
     readonly cancel: AbortSignal | null;
+    readonly fetches: Fetches;
     readonly onFetching?: ((file: AwaitedFile | null) => void) | undefined;
   };
 }

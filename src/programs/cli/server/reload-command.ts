@@ -9,6 +9,7 @@ import { Preview, type Warned } from "../members/preview.ts";
 import { localConfig, requireLocalServer } from "./local-server.ts";
 import { reloadServer, requireServer, unreported } from "./reload-server.ts";
 import { filesOfServer, type ServerFiles } from "./server-process.ts";
+import { isClaimEdited } from "../../../adapters/config/claim-record.ts";
 
 export interface Outputs {
   readonly "config reload": { readonly pid: number } & DryRunFields & Warned;
@@ -44,9 +45,10 @@ export function addReloadCommand(group: Command, host: CliHost): void {
 async function previewOfFile(session: Session): Promise<Preview | null> {
   try {
     const config = localConfig(session.options, session.host);
-    return config.mode === "spanner"
-      ? await Preview.of(session, { change: "reload", patterns: claimTexts(config).join() })
-      : null;
+    if (config.mode !== "spanner") return null;
+    // The patterns do not show that `take_rest: false` was added, which gives up an inherited claim as `prepare` does.
+    const isMeant = config.declinesRest === true && isClaimEdited(config.dataDir, config) === true;
+    return await Preview.of(session, { change: isMeant ? "prepare" : "reload", patterns: claimTexts(config).join() });
   } catch (caught) {
     refusalIn(caught);
     return null;

@@ -1,8 +1,13 @@
 /** When a port that cannot be dialed is a warning, at either end. */
+import { EventEmitter } from "node:events";
+import type { TLSSocket } from "node:tls";
 import { expect, test } from "vitest";
 import { portFindings, type MachineContact } from "../../../../src/adapters/checks/port-checks.ts";
 import { noEnvoys } from "../../../../src/core/protocol/fleet.ts";
 import { boltReport, east, statusReport, west } from "../../../support/cli-world.ts";
+import { ConnectionSlots } from "../../../../src/adapters/os/connection-slots.ts";
+import type { EnvoyId } from "../../../../src/core/kernel/id.ts";
+import { Connections, connectionTimes } from "../../../../transports/grpc/connections.ts";
 
 /** The findings of east, which cannot dial west, and those of west. */
 function atBothEnds(machineContact: MachineContact | undefined, envoys: number, offline: number) {
@@ -37,10 +42,26 @@ test.each<[string, MachineContact | undefined, number, number, number]>([
   ["machines that came, and are all offline now", "remote", 5, 5, 2],
   ["only the agent on its own host", "local", 5, 4, 2],
   ["one machine from elsewhere", "remote", 5, 4, 0],
-  ["its only machine, on its own host", "local", 1, 0, 0],
+  ["its only machine, on its own host", "local", 1, 0, 2],
   ["machines through a tunnel", "local", 5, 1, 0],
   ["online machines of a bolt that does not say more", undefined, 5, 0, 0],
   ["no machines of such a bolt", undefined, 0, 0, 2],
 ])("only machines that reach a bolt end the warning: %s", (_, contact, envoys, offline, warnings) => {
   expect(atBothEnds(contact, envoys, offline)).toHaveLength(warnings);
+});
+
+test("an agent on the bolt's own host does not hide that the others have stopped coming", () => {
+  const connections = new Connections(new ConnectionSlots(10), connectionTimes);
+  const [, far] = ["192.0.2.1", "192.0.2.7"].map((remoteAddress) => {
+    const socket = Object.assign(new EventEmitter(), {
+      remoteAddress,
+      localAddress: "192.0.2.1",
+    }) as unknown as TLSSocket;
+    connections.add(remoteAddress, socket, 0);
+    connections.identify(remoteAddress, "e" as EnvoyId, socket);
+    return socket;
+  });
+  expect(atBothEnds(connections.machineContact, 50, 49)).toHaveLength(0);
+  far?.emit("close");
+  expect(atBothEnds(connections.machineContact, 50, 49)).toHaveLength(2);
 });

@@ -68,23 +68,22 @@ test.each([
   ["is reported if a resource has failed", counts(1, 1), ["a", "b"]],
 ])("FI-14 a run that gives way %s", (_, outcome, reported) => {
   const harness = SlowRuns.begun();
-  harness.agent.onAwaiting(file, true);
+  harness.agent.onAwaiting(file);
   harness.isGiven("b");
-  harness.agent.onAwaiting(file, true);
+  harness.agent.onAwaiting(file);
   expect(harness.ways).toBe(1);
   harness.finish(outcome);
   harness.finish(counts(1));
   expect(harness.reported()).toEqual(reported);
 });
 
-test("FI-14 a run gives way only once it waits for a file whose download the next can resume", () => {
+test("FI-14 a run gives way only once it waits for a file", () => {
   const harness = SlowRuns.begun();
-  harness.agent.onAwaiting(file, true);
-  harness.agent.onAwaiting(null, true);
+  harness.agent.onAwaiting(file);
+  harness.agent.onAwaiting(null);
   harness.isGiven("b");
-  harness.agent.onAwaiting(file, false);
   expect(harness.ways).toBe(0);
-  harness.agent.onAwaiting(file, true);
+  harness.agent.onAwaiting(file);
   expect(harness.ways).toBe(1);
 });
 
@@ -105,9 +104,9 @@ test.each<[string, (harness: SlowRuns) => void]>([
   ],
 ])("FI-14 a run does not give way to %s", (_, happen) => {
   const harness = SlowRuns.begun();
-  harness.agent.onAwaiting(file, true);
+  harness.agent.onAwaiting(file);
   happen(harness);
-  harness.agent.onAwaiting(file, true);
+  harness.agent.onAwaiting(file);
   expect(harness.ways).toBe(0);
 });
 
@@ -118,7 +117,7 @@ test("FI-14 a run that takes a version back does not give way", () => {
   harness.finish(counts(1));
   harness.isGiven("a", { version: 3, withdrawn: [2] });
   expect(harness.applied.at(-1)?.guard?.type).toBe("undo");
-  harness.agent.onAwaiting(file, true);
+  harness.agent.onAwaiting(file);
   harness.isGiven("c", { version: 4 });
   expect(harness.ways).toBe(0);
 });
@@ -128,7 +127,7 @@ test("FI-14 the run that follows a pushed one counts as pushed", () => {
   harness.finish(counts(1));
   harness.respond = () => ({ ...same, push: 7 });
   harness.agent.onPush();
-  harness.agent.onAwaiting(file, true);
+  harness.agent.onAwaiting(file);
   harness.isGiven("b");
   harness.finish(counts(0));
   expect(harness.applied.map(({ trigger }) => trigger)).toEqual(["policy", "push", "push"]);
@@ -138,11 +137,11 @@ test("a long download costs one more check-in, and is in all check-ins until it 
   const harness = SlowRuns.begun();
   harness.sent = [];
   for (let second = 0; second < 20; second++) {
-    harness.agent.onAwaiting({ ...file, heldBytes: second }, true);
+    harness.agent.onAwaiting({ ...file, heldBytes: second });
     harness.pass(1_000);
   }
   harness.agent.onPush();
-  harness.agent.onAwaiting(null, true);
+  harness.agent.onAwaiting(null);
   harness.agent.onPush();
   const shown = harness.requests().map((one) => (one.type === "check-in" ? one.download : one.type));
   expect(shown).toEqual(

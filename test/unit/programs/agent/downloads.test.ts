@@ -1,7 +1,7 @@
 /** Files that are fetched by URL: redirects, passwords, proxies and servers that misbehave, all on loopback. */
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync, statSync } from "node:fs";
-import { createServer as createPlainServer } from "node:http";
+import { createServer as createPlainServer, type ServerResponse } from "node:http";
 import { createServer } from "node:https";
 import { connect } from "node:net";
 import { join } from "node:path";
@@ -11,6 +11,9 @@ import { proxyFor } from "../../../../src/adapters/os/proxy-settings.ts";
 import { a, outcomeIn, resultsIn } from "../../../support/apply-catalog.ts";
 import { digestOf, fileServer, listening, serving } from "../../../support/file-server.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
+import type { AwaitedFile } from "../../../../src/core/fleet-model/run.ts";
+import { GaveWay } from "../../../../src/programs/agent/resources/commands/program-result.ts";
+import { Fetches } from "../../../../src/programs/agent/resources/downloads/fetches.ts";
 
 const sha256 = digestOf("tool");
 const basic = (text: string): string => `Basic ${btoa(text)}`;
@@ -158,6 +161,35 @@ test.for(["cancel", "withdrawn"])("the signal `%s` ends the wait for a busy serv
   });
   const file = a("file", { url: `http://${address}/`, sha256 });
   expect(await resultsIn(tempFolder(), [file], { [name]: end.signal })).toEqual(["skipped"]);
+});
+
+/** A server that sends half of its file, and a run that gives way when that has come. */
+async function halfFetched() {
+  const responses: ServerResponse[] = [];
+  const address = await serving(
+    (_, response) => void (responses.push(response), response.setHeader("content-length", 4).write("to")),
+  );
+  const file = a("file", { url: `http://${address}/tool?token=1`, sha256 });
+  const [root, fetches, ending] = [tempFolder(), new Fetches(), new AbortController()];
+  const shown: (AwaitedFile | null)[] = [];
+  const onFetching = (now: AwaitedFile | null): void =>
+    void (shown.push(now), now?.heldBytes === 2 && ending.abort(new GaveWay()));
+  expect(await resultsIn(root, [file], { fetches, onFetching, withdrawn: ending.signal })).toEqual(["skipped"]);
+  expect(shown.slice(-2)).toEqual([{ name: `http://${address}/tool`, heldBytes: 2, sizeBytes: 4 }, null]);
+  return { responses, file, root, fetches };
+}
+
+test("FI-14 a download outlasts the run that gave way, and the next takes it", async () => {
+  const { responses, file, root, fetches } = await halfFetched();
+  const onFetching = (now: AwaitedFile | null): void => void (now?.heldBytes === 2 && responses[0]?.end("ol"));
+  expect(await resultsIn(root, [file], { fetches, onFetching })).toEqual(["changed"]);
+  expect([responses.length, readFileSync(join(root, file.path), "utf8")]).toEqual([1, "tool"]);
+});
+
+test("FI-14 a download that the next catalog does not name is ended", async () => {
+  const { responses, root, fetches } = await halfFetched();
+  await resultsIn(root, [], { fetches });
+  await expect.poll(() => responses[0]?.destroyed).toBe(true);
 });
 
 test.for([

@@ -18,7 +18,7 @@ import {
   type Stats,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
 import { writeAll } from "../../../../adapters/os/files.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
@@ -63,6 +63,7 @@ import {
 import { Deadline, fetchUrl, shownUrl } from "./fetch-url.ts";
 import { unpack } from "./unpacking.ts";
 import { requireRoom } from "../files/room.ts";
+import type { Fetch } from "./fetches.ts";
 
 interface Found {
   readonly status: Stats | null;
@@ -258,20 +259,42 @@ interface Placing {
 
 /** Returns the number of files. */
 async function install(resource: ArchiveResource, placing: Placing, ctx: ResourceContext): Promise<number> {
-  const deadline = new Deadline(resource.timeoutS, ctx.downloads.cancel, ctx.withdrawn);
-  const temporary = join(ctx.downloads.folder ?? tmpdir(), `download-${randomUUID()}`);
-  const download = openSync(temporary, "wx+", 0o600);
+  const { download, deadline } = await ctx.downloads.fetches.wait(fetchOf(resource, ctx), ctx);
   try {
-    unlinkSync(temporary);
-    const onSize = (bytes: number): void => requireRoom(dirname(temporary), bytes, dirname(temporary));
-    await fetchUrl(resource, { bytesMax: archiveLimits.downloadBytes, deadline, ctx, onSize }, (chunk) =>
-      writeAll(download, chunk),
-    );
     makeParents(placing.parents, ctx);
     return await replaceFolder(resource, { ...placing, download, deadline }, ctx);
   } finally {
     closeSync(download);
   }
+}
+
+/** The archive is downloaded into a file without a name. Its deadline goes on for the unpacking. */
+function fetchOf(
+  resource: ArchiveResource,
+  { downloads }: ResourceContext,
+): Fetch<{ download: number; deadline: Deadline }> {
+  const { url = "", sha256 = "" } = resource;
+  const folder = downloads.folder ?? tmpdir();
+  const onSize = (bytes: number): void => requireRoom(folder, bytes, folder);
+  return {
+    key: `archive ${sha256} ${url}`,
+    sha256,
+    begin: async (stop, onProgress) => {
+      const deadline = new Deadline(resource.timeoutS, stop);
+      const temporary = join(folder, `download-${randomUUID()}`);
+      const download = openSync(temporary, "wx+", 0o600);
+      try {
+        unlinkSync(temporary);
+        const options = { bytesMax: archiveLimits.downloadBytes, deadline, onProgress, onSize };
+        await fetchUrl(resource, options, (chunk) => writeAll(download, chunk));
+        return { download, deadline };
+      } catch (caught) {
+        closeSync(download);
+        throw caught;
+      }
+    },
+    free: ({ download }) => closeSync(download),
+  };
 }
 
 async function replaceFolder(

@@ -10,10 +10,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { connectionErrorText } from "../../../../adapters/os/connection-error.ts";
 import { anyAddress, connectByName } from "../../../../adapters/os/dialer.ts";
 import { Refused, systemCode } from "../../../../adapters/os/refused.ts";
-import { rolledBackText, StillRunning } from "../commands/program-result.ts";
+import { StillRunning } from "../commands/program-result.ts";
 import { hostOf, machineSettings, portOf, proxyFor } from "../../../../adapters/os/proxy-settings.ts";
 import { basicHeader, openTunnel, proxyUrl, secured } from "../../../../adapters/os/proxy-tunnel.ts";
-import type { ResourceContext } from "../context.ts";
+import type { AwaitedFile } from "../../../../core/fleet-model/run.ts";
 
 const redirectsMax = 10;
 const silenceMs = 60_000;
@@ -31,11 +31,9 @@ export class Deadline {
   readonly #cancel: AbortSignal | null;
   /** `AbortSignal.any` holds its sources weakly, and the timer of a collected one never fires. */
   readonly #late: AbortSignal;
-  readonly #withdrawn: AbortSignal;
   readonly #endMs: number;
 
-  constructor(seconds: number, cancel: AbortSignal | null, withdrawn: AbortSignal = new AbortController().signal) {
-    this.#withdrawn = withdrawn;
+  constructor(seconds: number, cancel: AbortSignal | null) {
     this.#endMs = performance.now() + seconds * 1_000;
     this.seconds = seconds;
     this.#cancel = cancel;
@@ -52,15 +50,6 @@ export class Deadline {
   leftMs(): number {
     return this.#endMs - performance.now();
   }
-
-  /** Waits. Throws as soon as `signal` aborts, and `StillRunning` if a rollback withdraws the version. */
-  async pause(ms: number): Promise<void> {
-    try {
-      await sleep(ms, undefined, { signal: AbortSignal.any([this.signal, this.#withdrawn]) });
-    } catch (caught) {
-      throw this.#withdrawn.aborted ? new StillRunning(rolledBackText) : caught;
-    }
-  }
 }
 
 export interface Wanted {
@@ -76,7 +65,7 @@ export function shownUrl({ url = "" }: Wanted): string {
 interface FetchOptions {
   readonly bytesMax: number;
   readonly deadline: Deadline;
-  readonly ctx: Pick<ResourceContext, "downloads" | "secrets">;
+  readonly onProgress: (file: AwaitedFile) => void;
   /** Gets the size that the server announces, before the first byte. What it throws ends the download. */
   readonly onSize?: ((bytes: number) => void) | undefined;
 }
@@ -87,30 +76,25 @@ interface FetchOptions {
  */
 export async function fetchUrl(
   { url = "", sha256 = "" }: Wanted,
-  { bytesMax, deadline, ctx, onSize }: FetchOptions,
+  { bytesMax, deadline, onProgress, onSize }: FetchOptions,
   take: (chunk: Buffer) => void,
 ): Promise<void> {
   const first = parsed(url);
   const hash = createHash("sha256");
   let size = 0;
   let sizeBytes: number | null = null;
-  const name = ctx.secrets.hide(shown(first));
-  const showProgress = (): void => ctx.downloads.onFetching?.({ name, heldBytes: size, sizeBytes });
-  try {
-    showProgress();
-    for await (const chunk of chunksOf(first, bytesMax, deadline)) {
-      if (typeof chunk === "number") {
-        sizeBytes = chunk;
-        onSize?.(chunk);
-        continue;
-      }
-      if ((size += chunk.length) > bytesMax) throw failure(first, tooLarge(bytesMax));
-      hash.update(chunk);
-      take(chunk);
-      showProgress();
+  const showProgress = (): void => onProgress({ name: shown(first), heldBytes: size, sizeBytes });
+  showProgress();
+  for await (const chunk of chunksOf(first, bytesMax, deadline)) {
+    if (typeof chunk === "number") {
+      sizeBytes = chunk;
+      onSize?.(chunk);
+      continue;
     }
-  } finally {
-    ctx.downloads.onFetching?.(null);
+    if ((size += chunk.length) > bytesMax) throw failure(first, tooLarge(bytesMax));
+    hash.update(chunk);
+    take(chunk);
+    showProgress();
   }
   const digest = hash.digest("hex");
   if (digest === sha256.toLowerCase()) return;
@@ -172,7 +156,7 @@ async function getWithRetries(url: URL, account: URL, deadline: Deadline): Promi
         url,
         `the server answers with status ${statusCode}, and this run cannot wait ${Math.ceil(pauseMs / 1_000)} s for it`,
       );
-    await deadline.pause(pauseMs);
+    await sleep(pauseMs, undefined, { signal: deadline.signal });
   }
 }
 

@@ -9,6 +9,7 @@ import { modeText, requireSettableRights, rightsDifferences, rightsFor, wantedRi
 import { createHash } from "node:crypto";
 import { Deadline, fetchUrl, shownUrl, type Wanted } from "./fetch-url.ts";
 import { requireRoomAt } from "../files/room.ts";
+import type { Fetch } from "./fetches.ts";
 
 /** The content is held in memory until it is written. */
 const bytesMax = 268_435_456;
@@ -50,13 +51,17 @@ export async function checkFetchedFile(resource: FileResource, ctx: ResourceCont
   };
 }
 
-export async function fetchedContent(
+export function fetchedContent(
   resource: Wanted,
   ctx: ResourceContext,
   onSize?: (bytes: number) => void,
 ): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  const deadline = new Deadline(resourceLimits.downloadS, ctx.downloads.cancel, ctx.withdrawn);
-  await fetchUrl(resource, { bytesMax, deadline, ctx, onSize }, (chunk) => void chunks.push(chunk));
-  return Buffer.concat(chunks);
+  const { url = "", sha256 = "" } = resource;
+  const begin: Fetch<Buffer>["begin"] = async (stop, onProgress) => {
+    const chunks: Buffer[] = [];
+    const deadline = new Deadline(resourceLimits.downloadS, stop);
+    await fetchUrl(resource, { bytesMax, deadline, onProgress, onSize }, (chunk) => void chunks.push(chunk));
+    return Buffer.concat(chunks);
+  };
+  return ctx.downloads.fetches.wait({ key: `content ${sha256} ${url}`, sha256, begin }, ctx);
 }
