@@ -33,7 +33,7 @@ function sentBytes({ host }: HostServer): number {
   return Number(/eth0:(?:\s+\d+){8}\s+(\d+)/u.exec(host.sh("cat /proc/net/dev"))?.[1]);
 }
 
-test("FI-14 a download is shown, lets an urgent line pass, goes on where it was, and fails no run when it is replaced", async () => {
+test("FI-14 a download is shown, lets an urgent line pass, goes on where it was, and fails no run when it is stopped or replaced", async () => {
   const { server, web, name } = await site();
   const says = (content: string): object[] => [
     { file: "/first", content: "first" },
@@ -53,6 +53,9 @@ test("FI-14 a download is shown, lets an urgent line pass, goes on where it was,
   await expect.poll(() => web.says()).toBe("urgent");
   await expect.poll(async () => (await download())?.policyVersion).toBe(2);
   expect((await download())?.heldBytes).toBeGreaterThan(500_000);
+  await web.stop();
+  web.start();
+  await expect.poll(async () => (await download())?.policyVersion).toBe(2);
   publish(server, Buffer.from("small"), ...says("urgent"));
   const runs = async (): Promise<unknown> => JSON.parse((await server.ask("runs", "list", "-o", "json")).out);
   await expect

@@ -61,7 +61,9 @@ function warning({ id, name }: BoltJson, says: string, next: string): Finding {
   };
 }
 
-function advice({ addresses: { grpc } }: BoltJson): string {
+function advice({ addresses: { grpc, api } }: BoltJson): string {
   const [, host = "its name", port = "1530"] = /^(.*):(\d+)$/u.exec(grpc[0] ?? "") ?? [];
-  return `open TCP port ${port} in the firewall, and check that ${host} leads to that host`;
+  const apiPort = /:(\d+)\/?$/u.exec(api[0] ?? "")?.[1] ?? port;
+  const also = apiPort === port ? "" : ` (and ${apiPort} for operators and installs)`;
+  return `open TCP port ${port}${also} in the firewall, and check that ${host} leads to that host`;
 }

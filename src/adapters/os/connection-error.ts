@@ -1,9 +1,10 @@
 /** Why a connection did not come about, in the words of an operator. */
 import { systemCode } from "./refused.ts";
+import { nameNotFound } from "../../core/driver/redial.ts";
 
 const texts: ReadonlyMap<string, string> = new Map([
-  ["ENOTFOUND", "host name not found"],
-  ["EAI_AGAIN", "host name not found: DNS fails or does not answer"],
+  ["ENOTFOUND", nameNotFound],
+  ["EAI_AGAIN", `${nameNotFound}: DNS fails or does not answer`],
   ["ECONNREFUSED", "connection refused: nothing listens on this port"],
   ["EHOSTUNREACH", "no route to this host"],
   ["ENETUNREACH", "no route to this network"],

@@ -186,8 +186,8 @@ export class Downloads {
       hasBeenDamaged: false,
     };
     this.#job = job;
-    if (this.#isCancelled) return this.cancel();
     this.#showProgress(job);
+    if (this.#isCancelled) this.cancel();
     if (job !== this.#job) return;
     if (this.#ahead.has(file.digest)) return this.#takeAhead(job);
     this.#advance(job);

@@ -149,6 +149,8 @@ export type AgentInput =
   | { readonly type: "downloading" }
   /** The run begins to wait for a file, has more of it, or with null waits no longer. */
   | { readonly type: "awaiting"; readonly file: AwaitedFile | null }
+  /** The resident agent is about to end, and will run again after its next start. */
+  | { readonly type: "stopping" }
   /** The connection to its owner, over which pushes come, is gone. */
   | { readonly type: "disconnected" };
 
@@ -189,7 +191,7 @@ export type AgentEffect =
   | { readonly type: "disconnect" }
   /** The run under way is of a withdrawn version: it ends before its next resource, and `applied` follows as usual. */
   | { readonly type: "end-run" }
-  /** The run waits for a file, and ends for a newer catalog. `applied` follows, and the next run reports its changes. */
+  /** The run waits for a file, and ends for a newer catalog or a stop. `applied` follows, and the next run reports its changes. */
   | { readonly type: "give-way" }
   /** The agent has refused its bolt's policy and keeps the one it has; null when it no longer refuses any. */
   | { readonly type: "policy-refused"; readonly refused: RefusedPolicy | null }

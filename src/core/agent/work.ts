@@ -80,6 +80,7 @@ export class Work {
   /** Whether that run takes a version back. */
   #isUndoing = false;
   #waiting: Waiting | null = null;
+  #isStopping = false;
   /** How that run was told to end early. */
   #ending: "end-run" | "give-way" | null = null;
   /** The trigger of the next run, which begins as soon as none is under way. */
@@ -287,12 +288,18 @@ export class Work {
     return true;
   }
 
-  /** Ends a run that waits for a file, if another catalog would be applied at once (FI-14). */
+  /** A download that a stop cuts off says nothing against its version, and so must not be reported as a failure. */
+  onStopping(now: Micros): readonly AgentEffect[] {
+    this.#isStopping = true;
+    return this.giveWayIfDue(now);
+  }
+
+  /** Ends a run that waits for a file, if the agent stops or another catalog would be applied at once (FI-14). */
   giveWayIfDue(now: Micros): readonly AgentEffect[] {
-    if (this.#waiting?.download === undefined) return noEffects;
-    if (this.#ending !== null || this.#isUndoing || now < this.pausedUntil) return noEffects;
-    const next = this.#target()?.catalog ?? null;
-    if (next === null || next.fingerprint === this.#applying?.catalog?.fingerprint) return noEffects;
+    if (this.#waiting?.download === undefined || this.#ending !== null || this.#isUndoing) return noEffects;
+    const next = now < this.pausedUntil ? null : (this.#target()?.catalog ?? null);
+    const isOutdated = next !== null && next.fingerprint !== this.#applying?.catalog?.fingerprint;
+    if (!isOutdated && !this.#isStopping) return noEffects;
     cover("a run that waited for a file gave way");
     return [this.#end("give-way")];
   }

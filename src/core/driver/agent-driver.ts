@@ -127,6 +127,10 @@ export class AgentDriver extends PausingAgent {
     this.#feed({ type: "awaiting", file });
   }
 
+  onStopping(): void {
+    this.#feed({ type: "stopping" });
+  }
+
   /** The connection to the bolt was lost while no request was open on it. */
   onDisconnected(): void {
     this.#feed(disconnected);

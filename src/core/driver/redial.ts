@@ -48,3 +48,6 @@ export class EndedStreams {
     return waitAfterFailure(times, Math.min(doublingsMax, Math.max(0, this.#count - ordinaryEnds)));
   }
 }
+
+/** Begins the text of every failed look-up. */
+export const nameNotFound = "host name not found";

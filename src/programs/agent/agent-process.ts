@@ -158,7 +158,12 @@ export class AgentProcess {
   }
 
   onAwaiting(file: AwaitedFile | null): void {
-    if (!this.#isStopped) this.#run(() => this.#driver.onAwaiting(file));
+    this.#run(() => this.#driver.onAwaiting(file));
+  }
+
+  /** Comes before `stop`, and before downloads are cut off, in an agent that will be started again. */
+  onStopping(): void {
+    this.#run(() => this.#driver.onStopping());
   }
 
   checkIn(): void {
@@ -283,7 +288,7 @@ export class AgentProcess {
   }
 
   #giveWay(): void {
-    this.#options.host.log.info("a newer version has come; the run that waits for a file gives way to it");
+    this.#options.host.log.info("the run that waits for a file ends early; the next one takes its place");
     this.#withdrawal?.abort(new GaveWay());
   }
 

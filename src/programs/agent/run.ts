@@ -127,11 +127,14 @@ async function runUntilStopped(options: RunOptions, atStart: RunTarget, log: Log
   // An upgrade pauses the agent: it ends as soon as the runs and dry runs that are already queued have ended.
   void options.pauseRequested?.then(() => dryRuns.inTurn(() => nextTurn(null))).then(end);
   const failed = await Promise.race([over, options.stopRequested.then(() => null)]);
+  if (!options.once && failed === null) agent.process.onStopping();
   shutdown.abort();
   const graceTimer = setTimeout(() => cancel.abort(), graceMs);
   const graceEnd = new Promise<void>((resolve) => setTimeout(resolve, graceMs + lastProgramMs).unref());
   await Promise.race([agent.stop(dryRuns.ended()), graceEnd]);
   clearTimeout(graceTimer);
+  // A download from a URL may have outlasted its run.
+  cancel.abort();
   if (failed !== null) throw failed;
   log.info("stopped");
   if (!options.once) return exitCodes.done;

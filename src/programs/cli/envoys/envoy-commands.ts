@@ -283,7 +283,12 @@ function factsOf(
       ? [["under way", `${downloadText(download)} when last seen`] as const]
       : []),
     ["policy", envoy.policyVersion === 0 ? "-" : `${envoy.policyVersion}`],
-    ["applied", appliedTexts[shownPolicyState(envoy)]],
+    [
+      "applied",
+      download && shownPolicyState(envoy) === "waiting"
+        ? "waiting: a rollout is under way, and so is a run"
+        : appliedTexts[shownPolicyState(envoy)],
+    ],
     ["fingerprint", envoy.fingerprint],
     ...wideOnly(session, ["placement", `${envoy.fence}.${envoy.generation}, by ${envoy.placedBy}`]),
     ["token", voucher ?? (source?.source === "cache" ? unknown : "-")],

@@ -122,6 +122,15 @@ test("FI-14 a run that takes a version back does not give way", () => {
   expect(harness.ways).toBe(0);
 });
 
+test("FI-14 a run that comes to a download while its agent stops is not reported", () => {
+  const harness = SlowRuns.begun();
+  harness.agent.onStopping();
+  expect(harness.ways).toBe(0);
+  harness.agent.onAwaiting(file);
+  harness.finish(counts(1));
+  expect([harness.ways, harness.reported(), harness.work?.queue]).toEqual([1, [], []]);
+});
+
 test("FI-14 the run that follows a pushed one counts as pushed", () => {
   const harness = SlowRuns.begun();
   harness.finish(counts(1));

@@ -38,10 +38,10 @@ export class StillRunning extends Error {
 /** The detail of a resource that is skipped because its version was withdrawn. */
 export const rolledBackText = "this version was rolled back";
 
-/** A download that has ended for a newer catalog, before its resource was touched. */
+/** A download that has ended for a newer catalog or a stop, before its resource was touched. */
 export class GaveWay extends StillRunning {
   constructor() {
-    super("the run gave way to a newer version");
+    super("left to the next run, since this one ended while it waited for a file");
   }
 }
 
