@@ -58,6 +58,7 @@ async function until(isSo) {
 }
 
 async function play(step) {
+  if (step.before !== undefined) await play(step.before);
   const name = step.at ?? "east";
   const answer = step.program === undefined ? await ask(name, step) : await run(name, step);
   for (const [word, path] of Object.entries(step.keep ?? {})) {

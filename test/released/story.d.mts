@@ -6,6 +6,8 @@ export interface Step {
   readonly method?: string;
   readonly path?: string;
   readonly body?: unknown;
+  /** Played just before; its answer is not compared. */
+  readonly before?: Step;
 }
 
 export const story: readonly Step[];

@@ -91,10 +91,12 @@ const looking = [
   post(`${api}/join`, {}),
 ];
 
+const runOnce = vigo("run --once --root @dir/roots/web1.east");
+
 /** What changes something; agents are asked where that is settled on the spot. */
 const changing = [
   vigo("status --root @dir/roots/web1.east -o json"),
-  vigo("run --once --root @dir/roots/web1.east"),
+  runOnce,
   vigo("run --dry-run --root @dir/roots/web1.east"),
   vigo("status --root @dir/roots/nowhere -o json"),
   cli(`runs show ${web1}`),
@@ -116,7 +118,8 @@ const changing = [
   cli("envoys push web1.west.example.com --yes"),
   cli("force-push web1.west.example.com --dry-run"),
   cli("spanner bolt push west --yes"),
-  post(`${api}/envoys/push`, { names: [web1], dryRun: true }),
+  // On a busy machine the agent would count as offline by now.
+  { ...post(`${api}/envoys/push`, { names: [web1], dryRun: true }), before: runOnce },
   post(`${api}/spanner/bolts/west/push`, { dryRun: true }),
   cli("config publish --message second --yes"),
   cli("config rollback 1 --dry-run"),

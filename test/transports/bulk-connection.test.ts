@@ -109,7 +109,7 @@ test("TR-114 an idle bulk connection is closed, costs nothing then, and is opene
     link.post(from, 1n);
     link.rest(2);
     expect(link.open).toBe(1);
-    link.rest(13);
+    link.rest(28);
     const { bulkMessages } = link;
     link.rest(600);
     expect([link.open, link.bulkMessages, link.endings]).toEqual([0, bulkMessages, []]);
@@ -122,7 +122,7 @@ test("TR-114 a connection to a bolt of 0.5.0 stays open, and is never silent for
   link.post(0, 1n);
   for (let round = 0; round < 10; round++) {
     const { bulkMessages } = link;
-    link.rest(13);
+    link.rest(28);
     expect(link.bulkMessages).toBeGreaterThan(bulkMessages);
   }
   expect([link.open, link.endings]).toEqual([1, []]);
@@ -131,7 +131,7 @@ test("TR-114 a connection to a bolt of 0.5.0 stays open, and is never silent for
 test("TR-114 however frames and a closing cross, each frame arrives once and the stream holds", () => {
   const step = fc.oneof(
     { weight: 1, arbitrary: fc.record({ from: fc.constantFrom<Side>(0, 1) }) },
-    { weight: 2, arbitrary: fc.record({ ms: fc.constantFrom(500, 10_000) }) },
+    { weight: 2, arbitrary: fc.record({ ms: fc.constantFrom(500, 10_000, 25_000) }) },
     { weight: 8, arbitrary: fc.record({ choice: fc.nat(5) }) },
   );
   fc.assert(
@@ -146,7 +146,7 @@ test("TR-114 however frames and a closing cross, each frame arrives once and the
           sent[one.from === 0 ? 1 : 0].push(BigInt(at + 1));
         }
       }
-      link.rest(40);
+      link.rest(90);
       expect(link.got.map((calls) => calls.toSorted((a, b) => Number(a - b)))).toEqual(sent);
       expect([link.open, link.endings]).toEqual([0, []]);
     }),

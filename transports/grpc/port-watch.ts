@@ -46,6 +46,8 @@ interface Verdict {
   readonly failure: string | null;
   /** The IP address and port at which its certificate was seen. */
   readonly at: string | null;
+  /** This bolt has dialed the stream, on which the peer has proven its key. */
+  readonly isOfStream?: true;
   /** The pin that a certificate there did not fit. Any other verdict outlasts a change of the pin, as at a join. */
   readonly unfitPin?: string | null;
 }
@@ -136,7 +138,7 @@ export class PortWatch {
       greet: async (socket, { host, ip, port }) => {
         const at = joinAddress(ip, port);
         // Where the certificate was seen before, a handshake would only cost traffic.
-        if (at === before?.at) socket.destroy();
+        if (at === before?.at || before?.isOfStream === true) socket.destroy();
         else await checkCertificate(socket, host, peer, connectMs);
         return { at: peer.tlsPin === null ? null : at, failure: null };
       },
@@ -159,7 +161,7 @@ function followLink(watch: Watch, peer: PeerAddress, stream: PeerStream, settleM
   if (!isCurrent(watch.verdict, peer, stream)) watch.verdict = null;
   if (watch.link?.stream === stream) return watch.link;
   const nowMs = performance.now();
-  if (stream.identity.dialledByUs) watch.verdict = { of, atMs: nowMs, failure: null, at: watch.verdict?.at ?? null };
+  if (stream.identity.dialledByUs) watch.verdict = { of, atMs: nowMs, failure: null, at: null, isOfStream: true };
   watch.link = { stream, settledMs: watch.link === null ? 0 : nowMs + settleMs, told: {} };
   return watch.link;
 }
