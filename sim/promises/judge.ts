@@ -15,7 +15,7 @@ import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
 import type { Excuse } from "../invariants/excuses.ts";
 import type { History, SentRequest } from "./history.ts";
-import type { Struck } from "./struck.ts";
+import type { FaultLog } from "./fault-log.ts";
 
 export type PromiseId =
   | `P${1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11}`
@@ -30,7 +30,7 @@ export interface Scene {
   readonly scenario: Scenario;
   readonly world: SimWorld;
   readonly history: History;
-  readonly struck: Struck;
+  readonly struck: FaultLog;
   /** Reports a broken promise. `server` is null when no single one is to blame. */
   fail(promise: PromiseId, server: SimProcess | null, text: string, concern?: Concern): void;
   readonly excuse: Excuse;

@@ -10,7 +10,7 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
 import type { Visit, Visits } from "./visits.ts";
-import { isTakenBack } from "../../invariants/traces.ts";
+import { isTakenBack } from "../../invariants/leaks.ts";
 
 /** In check-in intervals: no bolt calls a connected machine offline before the first, and every bolt by the second. */
 const offline = { from: 2, by: 8 } as const;

@@ -12,7 +12,7 @@ import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Assertion, Scene } from "../judge.ts";
 import type { Calm } from "../../world/calm.ts";
-import type { Struck } from "../struck.ts";
+import type { FaultLog } from "../fault-log.ts";
 
 /** The manual gives a peer this long to connect after a start or an admission. */
 const connectingUs = 10_000_000;
@@ -56,7 +56,7 @@ export class Surroundings {
     return this.#scene.world.calm;
   }
 
-  get struck(): Struck {
+  get struck(): FaultLog {
     return this.#scene.struck;
   }
 

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { loadFindings, stateFindings } from "../../../sim/invariants/bounds.ts";
 import { Counts } from "../../../sim/invariants/counts.ts";
 import { IdleBolts, strandedFindings } from "../../../sim/invariants/idle-bolts.ts";
-import { memoryOf } from "../../../sim/invariants/traces.ts";
+import { memoryOf } from "../../../sim/invariants/leaks.ts";
 import { ownersOf, probesOf, scanFindings } from "../../../sim/invariants/owners.ts";
 import { Placements } from "../../../sim/invariants/placements.ts";
 import { Recoveries } from "../../../sim/invariants/recoveries.ts";

@@ -1,4 +1,4 @@
-/** Looks into a bolt, its disk and its copies for what is left of a machine. */
+/** Finds leaks: state in a bolt, on its disk or in its copies that still names a forgotten machine. */
 import type { SavedState } from "../../src/core/protocol/durable.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";

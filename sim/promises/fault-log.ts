@@ -37,7 +37,7 @@ const doubts = {
   "agent image": /^agent-(?:old-image|clone)$/u,
 } as const;
 
-export class Struck {
+export class FaultLog {
   readonly #world: SimWorld;
   readonly #count: (doubt: string, isJudged: boolean) => void;
   readonly #all: Strike[] = [];
