@@ -29,7 +29,7 @@ damage:
     about: damage
     in: src/adapters/store/lost-writes.ts
     replace: let { writes } = before;
-    with: "let writes: Loss | null = null;"
+    with: let writes = null as Loss | null;
   damaged-frame-believed:
     bug: A bolt does not look at the seal of a frame.
     about: damage
@@ -47,7 +47,7 @@ damage:
     about: damage
     in: src/core/driver/driver.ts
     replace: if (sender !== null) ports.net.hangUp
-    with: if (false) ports.net.hangUp
+    with: if (sender !== null && Boolean(false)) ports.net.hangUp
   ended-certificate-only-warns:
     bug: A certificate that has ended is only warned of.
     about: damage

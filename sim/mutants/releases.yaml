@@ -6,7 +6,7 @@ releases:
     in: src/core/wire/gen/agent_pb.ts
     replace: "export const CheckInSchema:"
     with: >-
-      file_agent.messages.find(({ name }) => name === "CheckIn").field.receipt.number = 23;
+      Object.assign(file_agent.messages.find(({ name }) => name === "CheckIn")?.field["receipt"] ?? {}, { number: 23 });
       export const CheckInSchema:
   stored-numbers-change-places:
     bug: In the stored health of an envoy, the number of its last run and its policy version change places.

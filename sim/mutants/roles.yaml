@@ -47,7 +47,7 @@ losses:
     about: cloud
     in: src/core/rooms/rollouts/losses.ts
     replace: "    becomeAway(state, watch, world.now);\n"
-    with: "    becomeAway(state, watch, world.now);\n    if (watch.phase.failure) return becomeLost(state, Object.assign(watch, { phase: { is: \"away\" } })) ?? [];\n"
+    with: "    becomeAway(state, watch, world.now);\n    if (\"failure\" in watch.phase && watch.phase.failure) return becomeLost(state, Object.assign(watch, { phase: { is: \"away\" } })) ?? [];\n"
   permanent-machine-is-lost:
     bug: Permanent machines are excused like ephemeral ones.
     about: days
@@ -114,4 +114,4 @@ first-boots:
     about: cloud
     in: src/core/rooms/rollouts/offer.ts
     replace: '?.firstBoot === "failed" &&'
-    with: '?.firstBoot === "never" &&'
+    with: '?.firstBoot === "failed" && false &&'
