@@ -1,6 +1,6 @@
 /**
- * P6 for the grace of a license (docs/operating/licenses.md). It begins when the limit is reached and lasts 14 days, also over a
- * restart. It begins anew after the count has been below 90% of the limit, and only then.
+ * Checks the grace of a license (P6; docs/operating/licenses.md). It begins when the limit is reached and lasts 14
+ * days, also over a restart. It begins anew after the count has been below 90% of the limit, and only then.
  */
 import type { LicenseReport } from "../../../src/core/protocol/license.ts";
 import type { SimProcess } from "../../world/process.ts";

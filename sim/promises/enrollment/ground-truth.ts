@@ -5,7 +5,7 @@
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
-import { areInTouch } from "../members/sights.ts";
+import { areInTouch } from "../members/bolt-views.ts";
 import type { Clocks } from "./clocks.ts";
 import type { Machines } from "./machines.ts";
 import { spreadUs, type Knowledge } from "./news.ts";

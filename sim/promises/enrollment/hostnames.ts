@@ -1,6 +1,6 @@
 /**
- * P6 for hostnames: a bolt gives none to a second key, none is served under two keys without a finding, and none that
- * is free is refused.
+ * Checks hostnames (P6): a bolt gives none to a second key, none is served under two keys without a finding, and none
+ * that is free is refused.
  */
 import type { Refusal } from "../../../src/core/kernel/refusal.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";

@@ -1,4 +1,4 @@
-/** The judges of P6, and P2 for enrollments, removals of machines and revocations. */
+/** The judges of enrollments, tokens and licenses (P6), and of removals of machines and revocations (P2). */
 import { envoyTakenOut, mayHaveEnrolled, type AgentReply } from "../../../src/core/fleet-model/agent.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";

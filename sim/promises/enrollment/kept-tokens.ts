@@ -1,6 +1,6 @@
 /**
- * P6 after an incident: a token stays in the list although its maker is dead, has left or was removed. It is then
- * cancelled, unless the maker's standby had taken over.
+ * Checks the list of tokens after an incident (P6): a token stays in the list although its maker is dead, has left or
+ * was removed. It is then cancelled, unless the maker's standby had taken over.
  */
 import type { SignedEnrollmentToken } from "../../../src/core/fleet-model/statement.ts";
 import type { SimProcess } from "../../world/process.ts";

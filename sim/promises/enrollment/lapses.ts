@@ -1,6 +1,7 @@
 /**
- * Removals that a bolt has undone count again once that bolt is removed (docs/reference/removals.md). A machine may have been let in again by
- * then, so this follows only those that were off from before the undoing until their own bolt had that removal.
+ * Removals that a bolt has undone count again once that bolt is removed (docs/reference/removals.md). A machine may
+ * have been let in again by then, so this follows only those that were off from before the undoing until their own bolt
+ * had that removal.
  */
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { SimProcess } from "../../world/process.ts";

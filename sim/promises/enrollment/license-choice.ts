@@ -1,6 +1,7 @@
 /**
- * P6 for the choice among the licenses of a server (docs/operating/licenses.md): only a genuine one for this machine counts, in
- * spanner mode only a commercial one, and of those a current one first, then more nodes, then the later expiry.
+ * Checks the choice among the licenses of a server (P6; docs/operating/licenses.md): only a genuine one for this
+ * machine counts, in spanner mode only a commercial one, and of those a current one first, then more nodes, then the
+ * later expiry.
  */
 import { toMs } from "../../../src/core/kernel/time.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";

@@ -1,6 +1,6 @@
 /**
- * P6 for licenses: a bolt lets nobody in beyond its limit and grace or after the end, refuses nobody before that, and
- * serves its envoys in any case. `license explain` shows the true terms, sum and stage.
+ * Checks licenses (P6): a bolt lets nobody in beyond its limit and grace or after the end, refuses nobody before that,
+ * and serves its envoys in any case. `license explain` shows the true terms, sum and stage.
  */
 import type { Placement } from "../../../src/core/fleet-model/placement.ts";
 import type { Refusal } from "../../../src/core/kernel/refusal.ts";

@@ -1,4 +1,7 @@
-/** P6 in the other direction: once all is quiet, a machine that asks to enroll is in, or refused for a lasting reason. */
+/**
+ * Checks that nobody is kept out without a reason (P6): once all is quiet, a machine that asks to enroll is in, or
+ * refused for a lasting reason.
+ */
 import type { Audit } from "../judge.ts";
 import type { GroundTruth } from "./ground-truth.ts";
 

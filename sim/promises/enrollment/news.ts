@@ -1,7 +1,7 @@
 /**
- * A bolt knows of a removal, a revocation or the use of a token when its disk has it. Three rules keep a bolt that forgets
- * from excusing itself: what is confirmed is stored, a bolt that starts catches up before it serves, and while nothing
- * disturbs them, members get what another one has.
+ * A bolt knows of a removal, a revocation or the use of a token when its disk has it. Three rules keep a bolt that
+ * forgets from excusing itself: what is confirmed is stored, a bolt that starts catches up before it serves, and while
+ * nothing disturbs them, members get what another one has.
  */
 import type { RemovalEntry } from "../../../src/core/fleet-model/removal-page.ts";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
@@ -10,7 +10,7 @@ import type { LimitationId } from "../../invariants/gen/limitations.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import { MemberList } from "../members/member-list.ts";
-import { areInTouch, canWrite } from "../members/sights.ts";
+import { areInTouch, canWrite } from "../members/bolt-views.ts";
 import { StoredLog } from "./stored-log.ts";
 
 /** Something that has an entry in the removal log. */

@@ -1,6 +1,6 @@
 /**
- * P2 for machines: one that was taken out is not served until it enrolls anew, and no other is told that it is out.
- * The answers to `envoys remove`, `replace` and `admit` name the machine that was meant.
+ * Checks removals of machines (P2): one that was taken out is not served until it enrolls anew, and no other is told
+ * that it is out. The answers to `envoys remove`, `replace` and `admit` name the machine that was meant.
  */
 import { envoyTakenOut } from "../../../src/core/fleet-model/agent.ts";
 import { compareHeights } from "../../../src/core/fleet-model/placement.ts";

@@ -10,7 +10,7 @@ import type { EnrollingMachine } from "./machines.ts";
 /** A machine that had signed off has its seat again by this time after its check-in. */
 const returnsWithinUs = 35_000_000;
 
-interface Stay {
+interface Occupancy {
   readonly machine: EnrollingMachine;
   readonly at: SimProcess;
   readonly placement: Placement;
@@ -24,8 +24,8 @@ interface Stay {
 
 export class Seats {
   readonly #scene: Scene;
-  readonly #stays: Stay[] = [];
-  readonly #current = new Map<EnrollingMachine, Stay>();
+  readonly #occupancies: Occupancy[] = [];
+  readonly #current = new Map<EnrollingMachine, Occupancy>();
 
   constructor(scene: Scene) {
     this.#scene = scene;
@@ -40,23 +40,26 @@ export class Seats {
     const last = this.#current.get(machine);
     const isSame = last?.at === at && last.restores === at.disk.restores && isSamePlacement(last.placement, placement);
     const { departures } = machine.envoy;
-    const stay =
+    const occupancy =
       isSame && !departures.hasAnySince(last.lastServedUs + 1) ? last : this.#begin(machine, at, placement, Infinity);
-    stay.firstServedUs = Math.min(stay.firstServedUs, nowUs + (departures.signedOffUs() < 0 ? 0 : returnsWithinUs));
-    stay.lastServedUs = nowUs;
+    occupancy.firstServedUs = Math.min(
+      occupancy.firstServedUs,
+      nowUs + (departures.signedOffUs() < 0 ? 0 : returnsWithinUs),
+    );
+    occupancy.lastServedUs = nowUs;
   }
 
   /** The machines that were served there from `servedUs` on, or had enrolled there by `enrolledUs`, until `untilUs`. */
   count(at: SimProcess, servedUs: number, enrolledUs: number, untilUs: number): number {
-    const stays = this.#stays.filter((stay) => {
-      const hadBegun = stay.firstServedUs <= servedUs || stay.enrolledUs <= enrolledUs;
-      return stay.at === at && hadBegun && stay.lastServedUs >= untilUs;
+    const occupancies = this.#occupancies.filter((occupancy) => {
+      const hadBegun = occupancy.firstServedUs <= servedUs || occupancy.enrolledUs <= enrolledUs;
+      return occupancy.at === at && hadBegun && occupancy.lastServedUs >= untilUs;
     });
-    return new Set(stays.map(({ machine }) => machine)).size;
+    return new Set(occupancies.map(({ machine }) => machine)).size;
   }
 
-  #begin(machine: EnrollingMachine, at: SimProcess, placement: Placement, enrolledUs: number): Stay {
-    const stay = {
+  #begin(machine: EnrollingMachine, at: SimProcess, placement: Placement, enrolledUs: number): Occupancy {
+    const occupancy = {
       machine,
       at,
       placement,
@@ -65,8 +68,8 @@ export class Seats {
       lastServedUs: -1,
       restores: at.disk.restores,
     };
-    this.#stays.push(stay);
-    this.#current.set(machine, stay);
-    return stay;
+    this.#occupancies.push(occupancy);
+    this.#current.set(machine, occupancy);
+    return occupancy;
   }
 }

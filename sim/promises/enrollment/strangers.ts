@@ -1,6 +1,6 @@
 /**
- * The machines of a removed bolt that no other bolt has heard of wait for `envoys admit` (docs/incidents/stolen-server.md). They are not
- * served before that order, and they are after it.
+ * The machines of a removed bolt that no other bolt has heard of wait for `envoys admit`
+ * (docs/incidents/stolen-server.md). They are not served before that order, and they are after it.
  */
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { SimProcess } from "../../world/process.ts";

@@ -1,5 +1,5 @@
 /**
- * P6 for enrollment tokens, and P2 for their revocation. A token lets in only its hostnames, only until it ends or is
+ * Checks enrollment tokens (P6) and their revocation (P2). A token lets in only its hostnames, only until it ends or is
  * revoked, and at each bolt only its count. A machine is refused a token only for one of these reasons.
  */
 import type { Refusal } from "../../../src/core/kernel/refusal.ts";
@@ -8,7 +8,7 @@ import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { Concern } from "../../invariants/violation.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
-import { areInTouch } from "../members/sights.ts";
+import { areInTouch } from "../members/bolt-views.ts";
 import { askedBy, mayBeCut, mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
 import { mayBeInherited, type MadeToken } from "./kept-tokens.ts";
 import { idOf, type Admission, type Enroll, type EnrollingMachine } from "./machines.ts";

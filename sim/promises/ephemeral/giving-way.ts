@@ -1,6 +1,6 @@
 /**
- * EP-105: a dead ephemeral machine keeps no newcomer out. It gives way only to one that needs its place, one for one, the
- * longest silent first, and not just after a start.
+ * EP-105: a dead ephemeral machine keeps no newcomer out. It gives way only to one that needs its place, one for one,
+ * the longest silent first, and not just after a start.
  */
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";

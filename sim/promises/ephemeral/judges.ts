@@ -1,4 +1,6 @@
-/** The judges of ephemeral machines (docs/operating/autoscaling.md). Those in a rollout have ../rollouts/leavers.ts too. */
+/**
+ * The judges of ephemeral machines (docs/operating/autoscaling.md). Those in a rollout have ../rollouts/leavers.ts too.
+ */
 import { isEphemeralPattern } from "../../../src/core/pattern/ephemeral.ts";
 import type { GroundTruth } from "../enrollment/ground-truth.ts";
 import type { Judge } from "../judge.ts";

@@ -1,4 +1,6 @@
-/** EP-102 to EP-104: an ephemeral machine gets in while any active bolt runs, and back in later, unless it is banned. */
+/**
+ * EP-102 to EP-104: an ephemeral machine gets in while any active bolt runs, and back in later, unless it is banned.
+ */
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import { subjectOf } from "../../../src/core/pattern/ephemeral.ts";
 import { matchesText } from "../../../src/core/pattern/glob.ts";

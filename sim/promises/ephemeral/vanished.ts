@@ -1,4 +1,7 @@
-/** P10: a bolt warns when half of a token's machines, and at least five, vanish without signing off, and only then. */
+/**
+ * Checks that a bolt warns when half of a token's machines, and at least five, vanish without signing off, and only
+ * then (P10).
+ */
 import { ephemeralFindings } from "../../../src/adapters/checks/ephemeral-checks.ts";
 import { append } from "../../../src/core/kernel/collections.ts";
 import type { SimProcess } from "../../world/process.ts";

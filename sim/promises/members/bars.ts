@@ -10,7 +10,7 @@ import { isValidHostname, isValidPattern } from "./globs.ts";
 import { closedBy, invitesNamed, usesOf } from "./invites.ts";
 import type { MemberList, Seat } from "./member-list.ts";
 import { activeRestClaims, overlaps } from "./owners.ts";
-import { rejects, reportOf, stateOf, type Sight } from "./sights.ts";
+import { rejects, reportOf, stateOf, type BoltView } from "./bolt-views.ts";
 import { lacksRest } from "../../world/release-names.ts";
 
 export type Bars = Partial<Record<ErrorCode, boolean | undefined>>;
@@ -19,8 +19,8 @@ type Request<Type extends AdminRequest["type"]> = Extract<AdminRequest, { type: 
 /** The server that got an order, and all servers at that moment. */
 export interface Situation {
   readonly scene: Scene;
-  readonly here: Sight;
-  readonly all: readonly Sight[];
+  readonly here: BoltView;
+  readonly all: readonly BoltView[];
 }
 
 /** The bars of an order that a member of a spanner has got. */
@@ -98,7 +98,7 @@ function about(list: MemberList, text: string, bars: (seat: Seat) => Bars): Bars
 }
 
 /** The bars of an order that is passed on to the bolt that it names. */
-function at({ here, all }: Situation, text: string, bars: (there: Sight) => Bars): Bars {
+function at({ here, all }: Situation, text: string, bars: (there: BoltView) => Bars): Bars {
   return about(here.list, text, ({ id }) => {
     const there = all.find(({ server }) => server.id === id);
     return there?.status.phase === "member" ? bars(there) : {};
@@ -109,7 +109,7 @@ function isDown(bolt: BoltId, { scene }: Situation): boolean {
   return scene.world.byId(bolt)?.isUp() === false;
 }
 
-function inviteBars({ ttlMs, bound }: Request<"invite">, here: Sight): Bars {
+function inviteBars({ ttlMs, bound }: Request<"invite">, here: BoltView): Bars {
   const standing = bound === null ? undefined : here.list.seats.get(bound.key)?.standing;
   const patterns = bound?.patterns ?? [];
   return {
@@ -122,7 +122,7 @@ function inviteBars({ ttlMs, bound }: Request<"invite">, here: Sight): Bars {
   };
 }
 
-function namedInviteBars(request: Request<"invite-show" | "invite-revoke">, { list, server }: Sight): Bars {
+function namedInviteBars(request: Request<"invite-show" | "invite-revoke">, { list, server }: BoltView): Bars {
   const [mint, other] = invitesNamed(list, request.invite);
   const found = { INVITE_UNKNOWN: mint === undefined, INVITE_AMBIGUOUS: other !== undefined };
   if (mint === undefined || request.type === "invite-show") return found;
@@ -130,7 +130,7 @@ function namedInviteBars(request: Request<"invite-show" | "invite-revoke">, { li
 }
 
 /** Patterns that a bolt has already may stay, even in a conflict. A successor or a restored bolt keeps those in force. */
-function claimBars({ patterns, takesRest, isClaimEdited }: Request<"reconfigure">["settings"], here: Sight): Bars {
+function claimBars({ patterns, takesRest, isClaimEdited }: Request<"reconfigure">["settings"], here: BoltView): Bars {
   const { list, server } = here;
   const own = list.seats.get(server.id);
   const fresh = patterns.filter((pattern) => own?.claims.some((one) => one.pattern === pattern) !== true);
@@ -150,7 +150,7 @@ function claimBars({ patterns, takesRest, isClaimEdited }: Request<"reconfigure"
   };
 }
 
-function leaveBars({ successor }: Request<"leave">, here: Sight): Bars {
+function leaveBars({ successor }: Request<"leave">, here: BoltView): Bars {
   const { list, server } = here;
   const hasEnvoys = (reportOf(here, server.id)?.counters.envoys ?? 0) > 0;
   if (successor === null) return { ENVOYS_HERE: list.members.length > 1 && hasEnvoys };
@@ -182,8 +182,8 @@ function takeoverBars(target: BoltId, situation: Situation): Bars {
   const seen = reportOf(here, target);
   if (seen === undefined) return found;
   // An age from before the start of a process says nothing about the time since.
-  const ageAt = (sight: Sight): number => {
-    const report = reportOf(sight, target);
+  const ageAt = (view: BoltView): number => {
+    const report = reportOf(view, target);
     return report?.heardBy === "none" ? NaN : (report?.ageMs ?? NaN);
   };
   if (seen.linkUp === true || ageAt(here) < seen.staleAfterMs) return { ...found, NOT_DEAD: true };
@@ -198,7 +198,7 @@ function takeoverBars(target: BoltId, situation: Situation): Bars {
 }
 
 /** SB-30. */
-function promotionBars({ bolt, withoutCopy }: Request<"promote">, here: Sight): Bars {
+function promotionBars({ bolt, withoutCopy }: Request<"promote">, here: BoltView): Bars {
   const { list, server, status } = here;
   const named = bolt === null ? list.members : list.named(bolt);
   const [primary, other] = named.filter(({ id }) => list.isMember(id) && list.standbyOf(id) === server.id);
@@ -215,14 +215,14 @@ function promotionBars({ bolt, withoutCopy }: Request<"promote">, here: Sight): 
 }
 
 /** The other bolts that may take envoys from this one. */
-export function targetsOf(source: Sight): BoltId[] {
+export function targetsOf(source: BoltView): BoltId[] {
   return source.status.bolts.flatMap(({ id, linkUp }) =>
     linkUp === true && stateOf(source, id) === "active" ? id : [],
   );
 }
 
 /** DR-6. */
-function drainBars(to: string | null, source: Sight, names: MemberList): Bars {
+function drainBars(to: string | null, source: BoltView, names: MemberList): Bars {
   const hasNoTarget = targetsOf(source).length === 0;
   if (to === null) return { LAST_BOLT: hasNoTarget };
   return about(names, to, ({ id }) => ({
@@ -232,7 +232,7 @@ function drainBars(to: string | null, source: Sight, names: MemberList): Bars {
 }
 
 /** The target of a hand-over has the last word on whether it takes envoys. */
-function reassignBars(to: BoltId, source: Sight, { here, all }: Situation): Bars {
+function reassignBars(to: BoltId, source: BoltView, { here, all }: Situation): Bars {
   const target = all.find(({ server }) => server.id === to);
   if (target?.status.phase !== "member") return {};
   return {
@@ -242,7 +242,7 @@ function reassignBars(to: BoltId, source: Sight, { here, all }: Situation): Bars
   };
 }
 
-function targetBars(to: BoltId, source: Sight, decider: Sight): Bars {
+function targetBars(to: BoltId, source: BoltView, decider: BoltView): Bars {
   return {
     TARGET_IS_SOURCE: to === source.server.id,
     TARGET_NOT_A_MEMBER: !source.list.isMember(to),
@@ -252,7 +252,7 @@ function targetBars(to: BoltId, source: Sight, decider: Sight): Bars {
 }
 
 /** Whether the target serves no policy, or one that came before that of the source in the same bolt's log. */
-function isBehind(target: Sight, source: Sight): boolean {
+function isBehind(target: BoltView, source: BoltView): boolean {
   const offered = source.status.policy?.row ?? null;
   const served = target.status.policy?.row ?? null;
   return offered !== null && served !== offered && (served === null || source.list.isWithin(served, [offered]));

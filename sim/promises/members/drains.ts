@@ -1,5 +1,5 @@
 /**
- * P7, and P2 for drains. A bolt that is called drained has no machine that depends on it. The state that a drain shows
+ * Checks drains (P7, P2). A bolt that is called drained has no machine that depends on it. The state that a drain shows
  * is one that its orders allow, also after restarts, and a drain that nothing holds up comes to its end.
  */
 import type { Placement } from "../../../src/core/fleet-model/placement.ts";
@@ -13,7 +13,7 @@ import { targetsOf } from "./bars.ts";
 import type { MoveOrders } from "./move-orders.ts";
 import { isPretext } from "./obstacles.ts";
 import type { Placements } from "./placements.ts";
-import { reportOf, type Sights } from "./sights.ts";
+import { reportOf, type BoltViews } from "./bolt-views.ts";
 import { hasGotBack } from "../trouble/restores.ts";
 
 /** A machine at the moment of a request. Its bolt may count long before the answer arrives. */
@@ -24,15 +24,15 @@ interface Held {
 
 export class DrainsJudge implements Judge {
   readonly #scene: Scene;
-  readonly #sights: Sights;
+  readonly #views: BoltViews;
   readonly #orders: MoveOrders;
   readonly #placements: Placements;
   /** For each open request about a drain, the placements at that bolt when it was sent. */
   readonly #held = new Map<SentRequest, ReadonlyMap<SimEnvoy, Held>>();
 
-  constructor(scene: Scene, sights: Sights, orders: MoveOrders, placements: Placements) {
+  constructor(scene: Scene, views: BoltViews, orders: MoveOrders, placements: Placements) {
     this.#scene = scene;
-    this.#sights = sights;
+    this.#views = views;
     this.#orders = orders;
     this.#placements = placements;
   }
@@ -71,7 +71,7 @@ export class DrainsJudge implements Judge {
 
   audit(audit: Audit): void {
     const { members, quietUs } = audit;
-    if (!this.#sights.isSmallWorld()) return;
+    if (!this.#views.isSmallWorld()) return;
     for (const server of members) {
       const fromUs = this.#scene.world.loop.nowUs;
       const held = this.#machinesAt(server.id);
@@ -104,7 +104,7 @@ export class DrainsJudge implements Judge {
   ): void {
     const { history, world } = this.#scene;
     // Of two servers with one key, each knows only its own machines.
-    if (!this.#sights.isSmallWorld() || world.processes.some((other) => other !== server && other.id === server.id))
+    if (!this.#views.isSmallWorld() || world.processes.some((other) => other !== server && other.id === server.id))
       return;
     const counted = state === "drained" ? 0 : left + underway - unawaited;
     if (held.size <= counted) return;
@@ -159,12 +159,12 @@ export class DrainsJudge implements Judge {
 
   /** After a long quiet, only machines that the report names with a true reason hold a drain up (DR-1, DR-3). */
   #judgeProgress(server: SimProcess, { left, underway, unawaited = 0, stragglers }: MoveReport, quietUs: number): void {
-    const sight = this.#sights.of(server);
+    const view = this.#views.of(server);
     const drains = this.#orders.drains(server, this.#scene.world.loop.nowUs);
-    if (sight === null || drains.some(({ perS }) => (left + underway) * 4_000_000 > perS * quietUs)) return;
+    if (view === null || drains.some(({ perS }) => (left + underway) * 4_000_000 > perS * quietUs)) return;
     if (stragglers.length < Math.min(left + underway - unawaited, 100))
       this.#scene.fail("P2", server, "does not go on with its drain, and does not say why");
-    const targets = server.config.policyAccept === null ? targetsOf(sight) : [];
+    const targets = server.config.policyAccept === null ? targetsOf(view) : [];
     const hasTarget = drains.every(({ to }) => (to === null ? targets.length > 0 : targets.includes(to)));
     for (const { envoy: id, hostname, why } of stragglers) {
       const envoy = this.#scene.world.envoys.find((one) => one.id === id);
@@ -172,7 +172,7 @@ export class DrainsJudge implements Judge {
         this.#scene.fail("P2", server, `finds no target for ${hostname}, and there is one`);
       if (envoy === undefined || !this.#placements.isSettled(envoy)) continue;
       const isHere = envoy.placement()?.owner === server.id;
-      if (isHere && hasTarget && targets.every((to) => isPretext(this.#scene, sight, to, why)))
+      if (isHere && hasTarget && targets.every((to) => isPretext(this.#scene, view, to, why)))
         this.#scene.fail("P2", server, `does not drain ${hostname} because of ${why}, which is not true`);
       if (isHere || why !== "NOT_ARRIVED") continue;
       if (envoy.hasForgottenAdoption) this.#scene.excuse("restored-while-moving", [server, envoy]);

@@ -1,4 +1,4 @@
-/** P2: what has to be true at the bolt that has confirmed an order about members, and which order a row needs. */
+/** Says what has to be true at the bolt that has confirmed an order about members, and which order a row needs (P2). */
 import type { BoltId, RowId } from "../../../src/core/kernel/id.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { Row } from "../../../src/core/roster/row.ts";
@@ -6,7 +6,7 @@ import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import { invitesNamed } from "./invites.ts";
 import type { MemberList } from "./member-list.ts";
 import { hasClaimed } from "./owners.ts";
-import { differences, type Sight } from "./sights.ts";
+import { differences, type BoltView } from "./bolt-views.ts";
 
 /** The row that an answer names as the one that carries the order out. */
 export function rowIn(answer: AdminAnswer): RowId | null {
@@ -80,8 +80,8 @@ export function mayHaveHappened(sent: SentRequest): boolean {
 export function missingEffects(
   { request }: SentRequest,
   answer: AdminAnswer,
-  before: Sight,
-  { list, server, status }: Sight,
+  before: BoltView,
+  { list, server, status }: BoltView,
 ): string[] {
   const lacks = (isThere: boolean, what: string): string[] =>
     isThere ? [] : [`has confirmed ${what}, which has no effect`];

@@ -1,6 +1,6 @@
 /**
- * A slow, obvious twin of hostnames and patterns, written from docs/reference/scripting.md and the rules PA-1 and PA-6. It shares no
- * code with the product, so that a mistake there does not repeat itself here.
+ * A slow, obvious twin of hostnames and patterns, written from docs/reference/scripting.md and the rules PA-1 and PA-6.
+ * It shares no code with the product, so that a mistake there does not repeat itself here.
  */
 import { memoizedByText } from "../../../src/core/kernel/collections.ts";
 

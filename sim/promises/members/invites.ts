@@ -1,9 +1,9 @@
-/** P6 for invites: the state of each, by the rows and the clock of the bolt that is asked (AD-2 to AD-6). */
+/** Checks invites (P6): the state of each, by the rows and the clock of the bolt that is asked (AD-2 to AD-6). */
 import type { RowId } from "../../../src/core/kernel/id.ts";
 import type { InviteReport, InviteState } from "../../../src/core/protocol/membership.ts";
 import type { Scene } from "../judge.ts";
 import type { MemberList, RowOf } from "./member-list.ts";
-import { differences, reportOf, type Sight } from "./sights.ts";
+import { differences, reportOf, type BoltView } from "./bolt-views.ts";
 
 /** The invites whose ids begin with this text. */
 export function invitesNamed(list: MemberList, text: string): RowOf<"mint">[] {
@@ -17,11 +17,11 @@ export function usesOf(list: MemberList, mint: RowId): RowOf<"admit">[] {
 /** Which reasons close an invite. A reason is undefined where this bolt need not know it. */
 export function closedBy(
   scene: Scene,
-  sight: Sight,
+  view: BoltView,
   mint: RowOf<"mint">,
 ): Record<Exclude<InviteState, "open">, boolean | undefined> {
   const { world, history } = scene;
-  const { list, server } = sight;
+  const { list, server } = view;
   const hasRestarted = (): boolean | undefined => {
     const made = history.requests.find(({ answer }) => answer?.type === "invited" && answer.bundle?.mint === mint.id);
     if (made === undefined || world.processes.filter(({ id }) => id === mint.origin).length > 1) return undefined;
@@ -29,7 +29,7 @@ export function closedBy(
     const isRestored = history.hasRewoundSince(0, [made.to]);
     const own = isRestored ? made.to.status()?.bolts.find(({ id }) => id === mint.origin) : undefined;
     // Another bolt learns of a restart by a heartbeat.
-    const hasHeardLater = (reportOf(sight, mint.origin)?.incarnation ?? 0) > mint.incarnation;
+    const hasHeardLater = (reportOf(view, mint.origin)?.incarnation ?? 0) > mint.incarnation;
     if (made.epoch !== made.to.epoch() || (own?.incarnation ?? 0) > mint.incarnation)
       return made.to === server || hasHeardLater ? true : undefined;
     if (isRestored && hasHeardLater) scene.excuse("invite-listed-void", [server]);
@@ -54,7 +54,7 @@ export function closedBy(
 /** What is wrong in reports that should be about these invites. */
 export function wrongInInvites(
   scene: Scene,
-  sight: Sight,
+  view: BoltView,
   mints: readonly RowOf<"mint">[],
   reports: readonly InviteReport[],
 ): string[] {
@@ -62,11 +62,11 @@ export function wrongInInvites(
   return mints.flatMap((mint, at) => {
     const report = reports[at];
     if (report === undefined) return [];
-    const closed = closedBy(scene, sight, mint);
+    const closed = closedBy(scene, view, mint);
     const states = (["spent", "revoked", "expired", "void"] as const).filter(
       (state) => closed[state] ?? report.state === state,
     );
-    const uses = usesOf(sight.list, mint.id);
+    const uses = usesOf(view.list, mint.id);
     return differences("an invite", report, {
       id: mint.id,
       minter: mint.origin,
@@ -74,7 +74,7 @@ export function wrongInInvites(
       state: states[0] ?? "open",
       expiresMs: mint.body.expiresMs,
       boundTo: mint.body.bound,
-      admitted: (uses.find((one) => sight.list.admits(one)) ?? uses[0])?.body.key ?? null,
+      admitted: (uses.find((one) => view.list.admits(one)) ?? uses[0])?.body.key ?? null,
     });
   });
 }

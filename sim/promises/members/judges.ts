@@ -1,4 +1,4 @@
-/** The judges of P7 and P8, of P6 for invites, and of P2 for orders about bolts and placements. */
+/** The judges of drains (P7), owners of hostnames (P8), invites (P6), and orders about bolts and placements (P2). */
 import type { Judge, Scene } from "../judge.ts";
 import { DrainsJudge } from "./drains.ts";
 import { LocationsJudge } from "./locations.ts";
@@ -9,21 +9,21 @@ import { OrdersJudge } from "./orders.ts";
 import { Placements } from "./placements.ts";
 import { servingJudge } from "./serving.ts";
 import { shownJudge } from "./shown.ts";
-import { Sights } from "./sights.ts";
+import { BoltViews } from "./bolt-views.ts";
 import { WaitsJudge } from "./waits.ts";
 
 export function memberJudges(scene: Scene): Judge[] {
-  const sights = new Sights(scene.world);
-  const orders = new MoveOrders(scene, sights);
+  const views = new BoltViews(scene.world);
+  const orders = new MoveOrders(scene, views);
   const placements = new Placements(scene);
   return [
-    shownJudge(scene, sights),
-    servingJudge(scene, sights, placements),
-    absenceJudge(scene, sights),
-    new WaitsJudge(scene, sights),
-    new OrdersJudge(scene, sights),
-    new DrainsJudge(scene, sights, orders, placements),
-    new MovesJudge(scene, sights, orders, placements),
-    new LocationsJudge(scene, sights, orders, placements),
+    shownJudge(scene, views),
+    servingJudge(scene, views, placements),
+    absenceJudge(scene, views),
+    new WaitsJudge(scene, views),
+    new OrdersJudge(scene, views),
+    new DrainsJudge(scene, views, orders, placements),
+    new MovesJudge(scene, views, orders, placements),
+    new LocationsJudge(scene, views, orders, placements),
   ];
 }

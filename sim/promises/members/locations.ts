@@ -1,6 +1,6 @@
 /**
- * P2 for `where`, `expected` and rebalances. A bolt that is asked for a machine names the bolt that serves it, and says truly
- * whether it belongs there. A confirmed rebalance brings every machine home, also across restarts (DR-1).
+ * Checks `where`, `expected` and rebalances (P2). A bolt that is asked for a machine names the bolt that serves it, and
+ * says truly whether it belongs there. A confirmed rebalance brings every machine home, also across restarts (DR-1).
  */
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
@@ -18,7 +18,7 @@ import type { MoveOrders } from "./move-orders.ts";
 import { isPretext } from "./obstacles.ts";
 import { ownerOf } from "./owners.ts";
 import type { Placements } from "./placements.ts";
-import { canWrite, differences, type Sight, type Sights } from "./sights.ts";
+import { canWrite, differences, type BoltView, type BoltViews } from "./bolt-views.ts";
 
 /** The machines that the audit asks for. */
 const askedMax = 4;
@@ -32,21 +32,21 @@ interface Served {
 
 export class LocationsJudge implements Judge {
   readonly #scene: Scene;
-  readonly #sights: Sights;
+  readonly #views: BoltViews;
   readonly #orders: MoveOrders;
   readonly #placements: Placements;
   readonly #asked = new Map<SentRequest, Served | undefined>();
   /** The machines that were served, and what each bolt knew, when a rebalance was ordered. */
   readonly #rebalanced = new Map<
     SentRequest,
-    { readonly served: readonly Served[]; readonly sights: readonly Sight[] }
+    { readonly served: readonly Served[]; readonly views: readonly BoltView[] }
   >();
   /** The machines that a bolt should have handed over when it ended its rebalance, with the life of its process. */
   readonly #due = new Map<SimEnvoy, { readonly placement: Placement; readonly epoch: number }>();
 
-  constructor(scene: Scene, sights: Sights, orders: MoveOrders, placements: Placements) {
+  constructor(scene: Scene, views: BoltViews, orders: MoveOrders, placements: Placements) {
     this.#scene = scene;
-    this.#sights = sights;
+    this.#views = views;
     this.#orders = orders;
     this.#placements = placements;
   }
@@ -59,7 +59,7 @@ export class LocationsJudge implements Judge {
         this.#served().find(({ envoy }) => envoy.hostname === request.envoy),
       );
     if (request.type !== "rebalance" || request.request.type !== "rebalance") return;
-    this.#rebalanced.set(sent, { served: this.#served(), sights: this.#sights.ofAll() });
+    this.#rebalanced.set(sent, { served: this.#served(), views: this.#views.ofAll() });
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
@@ -106,17 +106,17 @@ export class LocationsJudge implements Judge {
   audit(audit: Audit): void {
     const { members, quietUs } = audit;
     const [first] = members;
-    if (first === undefined || !this.#sights.isSmallWorld()) return;
+    if (first === undefined || !this.#views.isSmallWorld()) return;
     if (quietUs >= restUs) this.#judgeExpected(first, audit);
     const status =
       quietUs < restUs || this.#rebalanced.size === 0
         ? null
         : audit.ask(first, { type: "rebalance", request: { type: "rebalance-status" } });
     const left = (status?.type === "rebalance" ? status.bolts : []).flatMap(({ bolt, report }) => {
-      const sight = this.#sights.of(members.find(({ id }) => id === bolt));
-      if (sight === null || report === null) return [];
-      if (report.state !== "rebalancing") return this.#leftBehind(sight.server);
-      this.#judgeStandstill(sight, report, quietUs);
+      const view = this.#views.of(members.find(({ id }) => id === bolt));
+      if (view === null || report === null) return [];
+      if (report.state !== "rebalancing") return this.#leftBehind(view.server);
+      this.#judgeStandstill(view, report, quietUs);
       return [];
     });
     for (const served of [...left, ...this.#served()].slice(0, askedMax)) {
@@ -130,15 +130,15 @@ export class LocationsJudge implements Judge {
   }
 
   /** A rebalance that has had time for all its machines goes on only for one whose target really refuses it. */
-  #judgeStandstill(sight: Sight, { left, stragglers }: MoveReport, quietUs: number): void {
+  #judgeStandstill(view: BoltView, { left, stragglers }: MoveReport, quietUs: number): void {
     const scene = this.#scene;
-    const { server } = sight;
+    const { server } = view;
     const mayWait =
       left * 2_000_000 > quietUs || this.#orders.drains(server, scene.world.loop.nowUs - quietUs).length > 0;
     if (!scene.judges("P2 a rebalance stands still only for a true reason", !mayWait)) return;
     const isHeldUp = stragglers.some(({ hostname, why }) => {
-      const to = ownerOf(sight, hostname)?.bolt ?? server.id;
-      return why !== "NOT_ARRIVED" && to !== server.id && !isPretext(scene, sight, to, why);
+      const to = ownerOf(view, hostname)?.bolt ?? server.id;
+      return why !== "NOT_ARRIVED" && to !== server.id && !isPretext(scene, view, to, why);
     });
     if (!isHeldUp && canWrite(server))
       scene.fail("P2", server, "does not go on with its rebalance, and gives no true reason");
@@ -163,7 +163,7 @@ export class LocationsJudge implements Judge {
 
   /** The machines that are being served, by a bolt that has lost none of its records since. */
   #served(): Served[] {
-    if (!this.#sights.isSmallWorld()) return [];
+    if (!this.#views.isSmallWorld()) return [];
     const { world, history } = this.#scene;
     return world.envoys.flatMap((envoy) => {
       const placement = envoy.placement();
@@ -179,13 +179,13 @@ export class LocationsJudge implements Judge {
   #leftBehind(server: SimProcess): Served[] {
     const order = this.#orders.confirmedRebalance(server);
     const then = order && this.#rebalanced.get(order.sent);
-    const before = then?.sights.find((one) => one.server === server);
-    const sight = this.#sights.of(server);
+    const before = then?.views.find((one) => one.server === server);
+    const view = this.#views.of(server);
     if (
       order === undefined ||
       then === undefined ||
       before === undefined ||
-      sight === null ||
+      view === null ||
       server.config.policyAccept !== null
     )
       return [];
@@ -194,25 +194,25 @@ export class LocationsJudge implements Judge {
     const mayHaveDrained = this.#scene.world.processes.some(
       (one) => this.#orders.drains(one, order.sent.sentUs).length > 0,
     );
-    const isSteady = !mayHaveDrained && ![...sight.list.rows.values()].some(isRouting);
+    const isSteady = !mayHaveDrained && ![...view.list.rows.values()].some(isRouting);
     if (!this.#scene.judges("P2 a rebalance leaves no machine behind", isSteady)) return [];
     return then.served.filter(({ envoy, placement }) => {
       // A rebalance does not wait for an ephemeral machine that its bolt has forgotten, and that may come back later.
       if (envoy.departures.hasAnySince(order.sent.sentUs, server.id)) return false;
       const isStill =
         placement.owner === server.id && envoy.placement() === placement && this.#placements.isSettled(envoy);
-      return isStill && [before, sight].every((one) => (ownerOf(one, envoy.hostname)?.bolt ?? server.id) !== server.id);
+      return isStill && [before, view].every((one) => (ownerOf(one, envoy.hostname)?.bolt ?? server.id) !== server.id);
     });
   }
 
   #judgeWhere(server: SimProcess, { found, missing }: WhereReport, served: Served | undefined): void {
-    const sight = this.#sights.of(server);
-    if (sight === null) return;
+    const view = this.#views.of(server);
+    if (view === null) return;
     const fail = (text: string): void => this.#scene.fail("P2", server, text);
     if (
       served !== undefined &&
       missing.length === 0 &&
-      sight.list.isMember(served.placement.owner) &&
+      view.list.isMember(served.placement.owner) &&
       this.#placements.dependsOnOwner(served.envoy)
     ) {
       const { envoy, placement } = served;
@@ -228,7 +228,7 @@ export class LocationsJudge implements Judge {
     }
     if (found === null) return;
     // A machine that an operator has reassigned stays, unless its hostname is pinned.
-    const owner = ownerOf(sight, found.hostname);
+    const owner = ownerOf(view, found.hostname);
     const isHome =
       owner === null || owner.bolt === found.bolt || (found.placedBy === "operator" && owner.pattern !== null);
     const shown = { bolt: found.bolt, home: found.misplaced?.to ?? null };

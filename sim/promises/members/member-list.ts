@@ -1,6 +1,6 @@
 /**
- * What a set of rows means, worked out slowly and from the beginning by the sentences of docs/contributing/rules/VIEW.md: who is a
- * member, which rows count, who is fenced, and which key is the recovery key.
+ * What a set of rows means, worked out slowly and from the beginning by the sentences of
+ * docs/contributing/rules/VIEW.md: who is a member, which rows count, who is fenced, and which key is the recovery key.
  */
 import type { BoltId, RowId } from "../../../src/core/kernel/id.ts";
 import type { Body, Row } from "../../../src/core/roster/row.ts";

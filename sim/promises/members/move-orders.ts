@@ -7,7 +7,7 @@ import type { MoveRequest } from "../../../src/core/protocol/moves.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import type { Scene } from "../judge.ts";
-import type { Sights } from "./sights.ts";
+import type { BoltViews } from "./bolt-views.ts";
 
 type Verb = MoveRequest["type"];
 
@@ -34,12 +34,12 @@ const ends: readonly Verb[] = ["activate", "cancel"];
 export class MoveOrders {
   readonly #scene: Pick<Scene, "world" | "history">;
   readonly #orders: MoveOrder[] = [];
-  readonly #sights: Sights;
+  readonly #views: BoltViews;
   readonly #parties = new Map<SentRequest, Parties>();
 
-  constructor(scene: Pick<Scene, "world" | "history">, sights: Sights) {
+  constructor(scene: Pick<Scene, "world" | "history">, views: BoltViews) {
     this.#scene = scene;
-    this.#sights = sights;
+    this.#views = views;
   }
 
   add(sent: SentRequest): void {
@@ -64,7 +64,7 @@ export class MoveOrders {
     const { processes } = this.#scene.world;
     const byKey = (key: string | undefined): SimProcess | undefined => processes.find(({ id }) => id === key);
     return (
-      byKey(text) ?? byKey(this.#sights.of(to)?.list.named(text)[0]?.id) ?? processes.find(({ name }) => name === text)
+      byKey(text) ?? byKey(this.#views.of(to)?.list.named(text)[0]?.id) ?? processes.find(({ name }) => name === text)
     );
   }
 

@@ -1,6 +1,6 @@
 /**
- * P2 and P8 for placements, as machines see them. A new machine lands at the owner of its hostname. It moves only by an
- * order, to the bolt that the order means and at its rate, and is adopted only from a bolt that an operator gave up.
+ * Checks placements, as machines see them (P2, P8). A new machine lands at the owner of its hostname. It moves only by
+ * an order, to the bolt that the order means and at its rate, and is adopted only from a bolt that an operator gave up.
  *
  * A machine learns of a move when it next asks. So the move happened between its last served check-in and this reply,
  * and an order is looked for in that span.
@@ -19,7 +19,7 @@ import { mayHaveHappened } from "./effects.ts";
 import type { MoveOrder, MoveOrders } from "./move-orders.ts";
 import { ownerOf } from "./owners.ts";
 import type { Placements } from "./placements.ts";
-import { reportOf, type Sight, type Sights } from "./sights.ts";
+import { reportOf, type BoltView, type BoltViews } from "./bolt-views.ts";
 
 /** A hand-over is over, one way or the other, this long after it began. */
 const handOverUs = 6_000_000;
@@ -31,7 +31,7 @@ const givingUp: readonly AdminRequest["type"][] = ["takeover", "promote", "remov
 
 export class MovesJudge implements Judge {
   readonly #scene: Scene;
-  readonly #sights: Sights;
+  readonly #views: BoltViews;
   readonly #orders: MoveOrders;
   readonly #placements: Placements;
   /** When each enrollment token was made. */
@@ -43,9 +43,9 @@ export class MovesJudge implements Judge {
   /** When a process was last held up, so that a hand-over may have taken longer. */
   #stalledUntilUs = 0;
 
-  constructor(scene: Scene, sights: Sights, orders: MoveOrders, placements: Placements) {
+  constructor(scene: Scene, views: BoltViews, orders: MoveOrders, placements: Placements) {
     this.#scene = scene;
-    this.#sights = sights;
+    this.#views = views;
     this.#orders = orders;
     this.#placements = placements;
   }
@@ -60,9 +60,9 @@ export class MovesJudge implements Judge {
   onRequest({ request }: SentRequest): void {
     if (!givingUp.includes(request.type)) return;
     const target = "bolt" in request ? request.bolt : null;
-    for (const server of this.#sights.isSmallWorld() ? this.#scene.world.processes : []) {
+    for (const server of this.#views.isSmallWorld() ? this.#scene.world.processes : []) {
       if (target === server.id || this.#fences.get(server)?.length === 0) continue;
-      const own = fencesOf(this.#sights.of(server));
+      const own = fencesOf(this.#views.of(server));
       this.#fences.set(server, this.#fences.get(server)?.filter((row) => own.includes(row)) ?? own);
     }
   }
@@ -70,7 +70,7 @@ export class MovesJudge implements Judge {
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
     if (answer.type === "token-created" && answer.token !== null) {
       this.#tokensUs.set(answer.token, this.#scene.world.loop.nowUs);
-      this.#sights.ofAll();
+      this.#views.ofAll();
     }
     if (answer.type === "reassigned" && answer.placement.owner !== this.#orders.partiesOf(sent).to?.id)
       this.#scene.fail("P2", sent.to, `has reassigned ${answer.hostname} to another bolt than was ordered`, "orders");
@@ -79,7 +79,7 @@ export class MovesJudge implements Judge {
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
     if (reply.type !== "placed" && reply.type !== "enrolled" && reply.type !== "refused" && reply.type !== "wait")
       return;
-    if (!this.#sights.isSmallWorld()) return;
+    if (!this.#views.isSmallWorld()) return;
     if ("refusal" in reply) {
       if (request.type === "enroll" && reply.refusal.code === "NO_OWNER") this.#judgeLanding(envoy, by, request, null);
       return;
@@ -103,11 +103,11 @@ export class MovesJudge implements Judge {
     owner: BoltId | null,
   ): void {
     const madeUs = this.#tokensUs.get(envoy.enrollment.token) ?? -1;
-    const sight = this.#steadySince(server, madeUs);
-    if (sight === null || request.renames !== undefined || (request.again && owner !== null)) return;
+    const view = this.#steadySince(server, madeUs);
+    if (view === null || request.renames !== undefined || (request.again && owner !== null)) return;
     const hostname = request.hostname.toLowerCase();
-    const dueBy = (one: Sight): BoltId | null => ownerOf(one, hostname)?.bolt ?? null;
-    const due = dueBy(sight);
+    const dueBy = (one: BoltView): BoltId | null => ownerOf(one, hostname)?.bolt ?? null;
+    const due = dueBy(view);
     if (due === owner) return;
     const mayStandIn = envoy.isEphemeral && owner !== null;
     if (mayStandIn && (due === null || !this.#scene.world.calm.holdsSince(this.#scene.world.loop.nowUs, "members")))
@@ -131,14 +131,14 @@ export class MovesJudge implements Judge {
   #judgeAdoption(envoy: SimEnvoy, by: SimProcess, held: Placement, placement: Placement): void {
     const { requests } = this.#scene.history;
     const isGivenUp = requests.some((sent) => givingUp.includes(sent.request.type) && mayHaveHappened(sent));
-    const sight = placement.generation === 0 ? this.#steadySince(by, this.#placements.servedUs(envoy)) : null;
-    const now = placement.generation === 0 ? this.#sights.of(by) : null;
+    const view = placement.generation === 0 ? this.#steadySince(by, this.#placements.servedUs(envoy)) : null;
+    const now = placement.generation === 0 ? this.#views.of(by) : null;
     const wasLost =
       now === null ||
       now.list.all("takeover").some(({ body }) => body.target === held.owner) ||
       now.list.all("remove").some(({ body }) => body.target === held.owner) ||
       !now.list.isMember(held.owner);
-    const isBack = sight !== null && sight.list.isMember(held.owner) && !sight.list.isFenced(held.owner);
+    const isBack = view !== null && view.list.isMember(held.owner) && !view.list.isFenced(held.owner);
     if (!isGivenUp || (by.id !== held.owner && (!wasLost || isBack)))
       this.#scene.fail(
         "P2",
@@ -146,12 +146,12 @@ export class MovesJudge implements Judge {
         `lets ${envoy.hostname} be adopted from ${this.#name(held.owner)}, which no operator has given up`,
         "orders",
       );
-    else if (placement.owner === by.id && (fencesOf(sight).length > 0 || this.#wasFencedFirst(by, now)))
+    else if (placement.owner === by.id && (fencesOf(view).length > 0 || this.#wasFencedFirst(by, now)))
       this.#scene.fail("P2", by, `adopts ${envoy.hostname}, although it is fenced`, "orders");
   }
 
   /** Whether the server has known that it is fenced since before any other bolt was given up. */
-  #wasFencedFirst(server: SimProcess, now: Sight | null): boolean {
+  #wasFencedFirst(server: SimProcess, now: BoltView | null): boolean {
     const isKept = fencesOf(now).some((row) => this.#fences.get(server)?.includes(row));
     return isKept && !mayHaveForgotten(this.#scene, server, 0);
   }
@@ -168,12 +168,12 @@ export class MovesJudge implements Judge {
       const isOver = sent.answer?.type === "reassigned" && (sent.answeredUs ?? 0) < fromUs;
       return this.#orders.partiesOf(sent).to?.id === to && !isOver;
     });
-    const sight = isDirect ? this.#steadySince(by, fromUs) : null;
-    const mayDrainTo = sight === null || this.#mayDrainTo(sight, envoy, to, fromUs);
+    const view = isDirect ? this.#steadySince(by, fromUs) : null;
+    const mayDrainTo = view === null || this.#mayDrainTo(view, envoy, to, fromUs);
     const drains = sources
       .flatMap((one) => this.#orders.runningDrains(one, fromUs))
       .filter((one) => (one.to === null ? mayDrainTo : one.to === to));
-    const mayRebalanceTo = sight === null || this.#mayRebalanceTo(sight, envoy, held, to);
+    const mayRebalanceTo = view === null || this.#mayRebalanceTo(view, envoy, held, to);
     const rebalances = mayRebalanceTo ? sources.flatMap((one) => this.#orders.rebalances(one, fromUs)) : [];
     const [order, other] = [...drains, ...rebalances];
     const what = `${envoy.hostname} to ${this.#name(to)}`;
@@ -199,16 +199,16 @@ export class MovesJudge implements Judge {
   }
 
   /** A drain spreads only the machines whose next owner it cannot reach, or does not trust. */
-  #mayDrainTo(sight: Sight, envoy: SimEnvoy, to: BoltId, fromUs: number): boolean {
-    const owner = ownerOf(sight, enrolledName(envoy), sight.server.id)?.bolt ?? to;
+  #mayDrainTo(view: BoltView, envoy: SimEnvoy, to: BoltId, fromUs: number): boolean {
+    const owner = ownerOf(view, enrolledName(envoy), view.server.id)?.bolt ?? to;
     const isClear = this.#scene.world.calm.isClear({ fromUs: fromUs - relinkUs, toUs: Infinity }, "links");
-    const isCalm = isClear && reportOf(sight, owner)?.linkUp === true;
-    return owner === to || !isCalm || sight.server.config.policyAccept !== null;
+    const isCalm = isClear && reportOf(view, owner)?.linkUp === true;
+    return owner === to || !isCalm || view.server.config.policyAccept !== null;
   }
 
   /** A rebalance brings a machine to its owner, but one that an operator has reassigned only for a pin. */
-  #mayRebalanceTo(sight: Sight, envoy: SimEnvoy, held: Placement, to: BoltId): boolean {
-    const owner = ownerOf(sight, enrolledName(envoy));
+  #mayRebalanceTo(view: BoltView, envoy: SimEnvoy, held: Placement, to: BoltId): boolean {
+    const owner = ownerOf(view, enrolledName(envoy));
     const order = this.#placements.reassignmentTo(envoy.id, held);
     const isPlaced = order !== undefined && !this.#scene.history.hasRewoundSince(order.sentUs);
     return owner?.bolt === to && (owner.pattern === null || !isPlaced);
@@ -227,9 +227,9 @@ export class MovesJudge implements Judge {
   }
 
   /** What a server knows, if it has known the same since then. */
-  #steadySince(server: SimProcess, fromUs: number): Sight | null {
-    const sight = this.#sights.of(server);
-    return sight !== null && sight.sinceUs <= fromUs ? sight : null;
+  #steadySince(server: SimProcess, fromUs: number): BoltView | null {
+    const view = this.#views.of(server);
+    return view !== null && view.sinceUs <= fromUs ? view : null;
   }
 
   #name(bolt: BoltId | null): string {
@@ -238,8 +238,8 @@ export class MovesJudge implements Judge {
 }
 
 /** The takeovers by which a server knows that it is fenced. */
-function fencesOf(sight: Sight | null): RowId[] {
-  return sight?.list.takeovers.flatMap(({ id, body }) => (body.target === sight.server.id ? id : [])) ?? [];
+function fencesOf(view: BoltView | null): RowId[] {
+  return view?.list.takeovers.flatMap(({ id, body }) => (body.target === view.server.id ? id : [])) ?? [];
 }
 
 /** Bolts place a machine by the hostname in its receipt, whatever it calls itself by now. */

@@ -1,5 +1,5 @@
 /**
- * P2, P6 and P8 for orders about members. An order is refused when the manual bars it, and for no untrue reason. A
+ * Checks orders about members (P2, P6, P8). An order is refused when the manual bars it, and for no untrue reason. A
  * confirmed one has its row and its effect. No bolt is admitted, removed, fenced or pinned without an order.
  *
  * An order takes time, and nobody knows at which moment it was decided. So its bars are worked out at its beginning and
@@ -16,7 +16,7 @@ import { barsOf, joinBars, type Bars } from "./bars.ts";
 import { asksFor, mayHaveHappened, missingEffects, rowIn } from "./effects.ts";
 import { isValidPattern, sharedHostname } from "./globs.ts";
 import { hasClaimed } from "./owners.ts";
-import type { Sight, Sights } from "./sights.ts";
+import type { BoltView, BoltViews } from "./bolt-views.ts";
 
 /** The requests that are judged here: those that a bolt decides alone, and those in which others have a say. */
 const decidedBy: Partial<Record<AdminRequest["type"], "one" | "several">> = {
@@ -59,12 +59,12 @@ const quickUs = 1_000_000;
 
 export class OrdersJudge implements Judge {
   readonly #scene: Scene;
-  readonly #sights: Sights;
-  readonly #begun = new Map<SentRequest, { readonly all: readonly Sight[]; readonly bars: Bars }>();
+  readonly #views: BoltViews;
+  readonly #begun = new Map<SentRequest, { readonly all: readonly BoltView[]; readonly bars: Bars }>();
 
-  constructor(scene: Scene, sights: Sights) {
+  constructor(scene: Scene, views: BoltViews) {
     this.#scene = scene;
-    this.#sights = sights;
+    this.#views = views;
   }
 
   onRequest(sent: SentRequest): void {
@@ -99,7 +99,7 @@ export class OrdersJudge implements Judge {
     )
       this.#scene.fail("P2", sent.to, "has removed a bolt with another cut than was ordered", "orders");
     if (answer.type === "joined") this.#judgeRevocation(sent, answer.sponsor, answer.admit, begun.all);
-    const isHere = ({ server }: Sight): boolean => server === sent.to;
+    const isHere = ({ server }: BoltView): boolean => server === sent.to;
     const before = begun.all.find(isHere);
     const now = all.find(isHere);
     const row = rowIn(answer);
@@ -115,12 +115,12 @@ export class OrdersJudge implements Judge {
   }
 
   audit({ members, quietUs }: Audit): void {
-    for (const sight of this.#sights.ofAll())
-      if (members.includes(sight.server) && quietUs > quickUs) this.#judgeConfigured(sight);
+    for (const view of this.#views.ofAll())
+      if (members.includes(view.server) && quietUs > quickUs) this.#judgeConfigured(view);
     const orders = this.#scene.history.requests.filter(mayHaveHappened);
     const refused = this.#scene.history.requests.filter((sent) => !isDryRun(sent.request) && !orders.includes(sent));
     const seen = new Set<string>();
-    for (const list of this.#sights.lists()) {
+    for (const list of this.#views.lists()) {
       for (const row of list.rows.values()) {
         if (seen.has(row.id)) continue;
         // A bolt may learn of its removal while it writes a row. It rightly refuses the order then, as the row is void.
@@ -139,7 +139,7 @@ export class OrdersJudge implements Judge {
     { request, sentUs, to }: SentRequest,
     sponsor: string | null,
     admit: RowId | null,
-    before: readonly Sight[],
+    before: readonly BoltView[],
   ): void {
     const known = before.flatMap(({ server, list }) => (server.id === sponsor ? list : []));
     const isNew = known.length > 0 && known.every(({ seats }) => !seats.has(to.id));
@@ -159,13 +159,13 @@ export class OrdersJudge implements Judge {
     else this.#scene.fail("P6", to, "has joined by an invite whose revocation was confirmed", "withdrawals");
   }
 
-  #look({ to, request }: SentRequest): Sight[] {
-    if (decidedBy[request.type] === "several") return this.#sights.ofAll();
-    const sight = this.#sights.of(to);
-    return sight === null ? [] : [sight];
+  #look({ to, request }: SentRequest): BoltView[] {
+    if (decidedBy[request.type] === "several") return this.#views.ofAll();
+    const view = this.#views.of(to);
+    return view === null ? [] : [view];
   }
 
-  #bars(sent: SentRequest, all: readonly Sight[]): Bars {
+  #bars(sent: SentRequest, all: readonly BoltView[]): Bars {
     const { request, to } = sent;
     const scene = this.#scene;
     if (shareKey(scene.world.processes)) return {};
@@ -192,7 +192,7 @@ export class OrdersJudge implements Judge {
   }
 
   /** A bolt claims the patterns of its server.yaml, also those that were changed while it was off, unless it may not. */
-  #judgeConfigured({ server, list }: Sight): void {
+  #judgeConfigured({ server, list }: BoltView): void {
     const own = list.seats.get(server.id);
     const { patterns, takesRest } = server.config;
     if (own === undefined || hasClaimed(own, server.config)) return;
@@ -202,7 +202,7 @@ export class OrdersJudge implements Judge {
       !this.#runsAsConfigured(server) ||
       history.hasRewoundSince(0, [server]) ||
       world.processes.some((other) => other !== server && other.id === server.id);
-    const rivals = this.#sights
+    const rivals = this.#views
       .lists()
       .flatMap(({ members }) => members.flatMap(({ id, claims }) => (id === server.id ? [] : claims)));
     const isFree = (one: string): boolean =>
@@ -210,7 +210,7 @@ export class OrdersJudge implements Judge {
     const isRestBarred =
       world.installer !== null ||
       world.processes.some(({ config }) => config.softwareVersion !== "simulated") ||
-      this.#sights.lists().some((one) => one.all("rest").some(({ origin }) => origin !== server.id));
+      this.#views.lists().some((one) => one.all("rest").some(({ origin }) => origin !== server.id));
     if (!mayDiffer && patterns.every(isFree) && !(takesRest === true && isRestBarred))
       this.#scene.fail("P2", server, "does not claim the patterns of its server.yaml");
   }
@@ -244,7 +244,7 @@ function promiseOf({ type }: AdminRequest, code: string): PromiseId {
 }
 
 /** Whether the only new row of a server, if any, is the one by which this order was carried out. */
-function hasGotOnly(sent: SentRequest, answer: AdminAnswer, before: Sight, now: Sight): boolean {
+function hasGotOnly(sent: SentRequest, answer: AdminAnswer, before: BoltView, now: BoltView): boolean {
   if (before.list === now.list) return true;
   const added = [...now.list.rows.values()].filter(({ id }) => !before.list.rows.has(id));
   const isOrdered = (row: Row): boolean => {
@@ -255,7 +255,12 @@ function hasGotOnly(sent: SentRequest, answer: AdminAnswer, before: Sight, now: 
 }
 
 /** AD-16: without a cut, a removal keeps all that the members held who were asked. */
-function lostByCut({ request, to }: SentRequest, answer: AdminAnswer, before: readonly Sight[], now: Sight): string[] {
+function lostByCut(
+  { request, to }: SentRequest,
+  answer: AdminAnswer,
+  before: readonly BoltView[],
+  now: BoltView,
+): string[] {
   if (request.type !== "remove" || request.cut !== null || answer.type !== "removed") return [];
   const own = before.find(({ server }) => server === to);
   const isWrittenHere = answer.by === to.id || request.recovery !== null;

@@ -1,10 +1,10 @@
-/** P8: who owns a hostname, by trying every claim in the order of age (VI-15, VI-16, VI-22, VI-26, SB-14). */
+/** Finds who owns a hostname, by trying every claim in the order of age (P8; VI-15, VI-16, VI-22, VI-26, SB-14). */
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { RouteReport } from "../../../src/core/protocol/moves.ts";
 import type { ClaimedNames } from "../../../src/core/roster/rest.ts";
 import { fits, isValidHostname, normalForm, sharedHostname } from "./globs.ts";
 import type { Seat } from "./member-list.ts";
-import { differences, stateOf, type Sight } from "./sights.ts";
+import { differences, stateOf, type BoltView } from "./bolt-views.ts";
 
 interface Claim {
   readonly bolt: BoltId;
@@ -12,7 +12,7 @@ interface Claim {
 }
 
 /** The claims of all members, oldest first. */
-export function claimsOf({ list }: Sight): Claim[] {
+export function claimsOf({ list }: BoltView): Claim[] {
   return list.members
     .flatMap(({ id, claims }) => claims.map(({ pattern, age }) => ({ bolt: id, pattern: normalForm(pattern), age })))
     .sort((a, b) => a.age - b.age);
@@ -22,23 +22,23 @@ export function claimsOf({ list }: Sight): Claim[] {
 const rest = "(the rest)";
 
 /** The members that take the rest, oldest claim first. */
-function restClaims({ list }: Sight): Claim[] {
+function restClaims({ list }: BoltView): Claim[] {
   return list.members
     .flatMap(({ id, restSince }) => (restSince === null ? [] : { bolt: id, pattern: rest, age: restSince }))
     .sort((a, b) => a.age - b.age);
 }
 
-export function activeRestClaims(sight: Sight): Claim[] {
-  return restClaims(sight).filter(({ bolt }) => stateOf(sight, bolt) === "active");
+export function activeRestClaims(view: BoltView): Claim[] {
+  return restClaims(view).filter(({ bolt }) => stateOf(view, bolt) === "active");
 }
 
-function claimsTo(sight: Sight, hostname: string): Claim[] {
-  const matching = claimsOf(sight).filter(({ pattern }) => fits(pattern, hostname));
-  return matching.length > 0 ? matching : restClaims(sight);
+function claimsTo(view: BoltView, hostname: string): Claim[] {
+  const matching = claimsOf(view).filter(({ pattern }) => fits(pattern, hostname));
+  return matching.length > 0 ? matching : restClaims(view);
 }
 
-function activeClaims(sight: Sight): Claim[] {
-  return claimsOf(sight).filter(({ bolt }) => stateOf(sight, bolt) === "active");
+function activeClaims(view: BoltView): Claim[] {
+  return claimsOf(view).filter(({ bolt }) => stateOf(view, bolt) === "active");
 }
 
 /** Whether a bolt has the patterns of these settings, and takes the rest if they say so. */
@@ -48,41 +48,41 @@ export function hasClaimed({ claims, restSince }: Seat, { patterns, takesRest = 
 
 /** The owner, and the pattern that says so; that is null for a pin. The bolt `without` counts as draining. */
 export function ownerOf(
-  sight: Sight,
+  view: BoltView,
   hostname: string,
   without?: BoltId,
 ): { readonly bolt: BoltId; readonly pattern: string | null } | null {
-  const pin = sight.list.pins().get(hostname);
-  const matching = claimsTo(sight, hostname);
+  const pin = view.list.pins().get(hostname);
+  const matching = claimsTo(view, hostname);
   for (const { bolt, pattern } of [...(pin === undefined ? [] : [{ bolt: pin.bolt, pattern: null }]), ...matching]) {
-    const takers = sight.list.isMember(bolt) ? [bolt, sight.list.standbyOf(bolt) ?? bolt] : [];
-    const taker = takers.find((one) => one !== without && stateOf(sight, one) === "active");
+    const takers = view.list.isMember(bolt) ? [bolt, view.list.standbyOf(bolt) ?? bolt] : [];
+    const taker = takers.find((one) => one !== without && stateOf(view, one) === "active");
     if (taker !== undefined) return { bolt: taker, pattern };
   }
   return null;
 }
 
 /** Whether one of these patterns shares a hostname with an active member other than `own`. */
-export function overlaps(sight: Sight, patterns: readonly string[], own: BoltId): boolean {
-  return activeClaims(sight).some(
+export function overlaps(view: BoltView, patterns: readonly string[], own: BoltId): boolean {
+  return activeClaims(view).some(
     ({ bolt, pattern }) => bolt !== own && patterns.some((one) => sharedHostname(normalForm(one), pattern) !== null),
   );
 }
 
 /** What is wrong in the answer of `route explain`. */
-export function wrongInRoute(sight: Sight, asked: string, route: RouteReport): string[] {
+export function wrongInRoute(view: BoltView, asked: string, route: RouteReport): string[] {
   if (!isValidHostname(asked)) return ["explains the route of a text that is no hostname"];
   const hostname = asked.toLowerCase();
-  const nameOf = (bolt: BoltId): string => sight.list.seats.get(bolt)?.name ?? bolt.slice(0, 12);
-  const owner = ownerOf(sight, hostname);
-  const pinned = sight.list.pins().get(hostname)?.bolt;
-  const others = claimsTo(sight, hostname).filter(({ bolt }) => bolt !== owner?.bolt);
+  const nameOf = (bolt: BoltId): string => view.list.seats.get(bolt)?.name ?? bolt.slice(0, 12);
+  const owner = ownerOf(view, hostname);
+  const pinned = view.list.pins().get(hostname)?.bolt;
+  const others = claimsTo(view, hostname).filter(({ bolt }) => bolt !== owner?.bolt);
   const text = ({ bolt, pattern }: Claim): string => `${nameOf(bolt)} ${pattern}`;
-  const active = activeClaims(sight).map(text);
+  const active = activeClaims(view).map(text);
   const nearest = route.nearest.map(text).filter((one) => active.includes(one)).length;
   // A wrong owner mostly follows from a wrong idea of who is active.
   const states = [...new Set([route.owner, owner?.bolt ?? null])].flatMap((bolt) =>
-    bolt === null ? [] : `; ${nameOf(bolt)} is ${stateOf(sight, bolt)}`,
+    bolt === null ? [] : `; ${nameOf(bolt)} is ${stateOf(view, bolt)}`,
   );
   const wrong = differences(
     `the route of ${hostname}`,
@@ -92,7 +92,7 @@ export function wrongInRoute(sight: Sight, asked: string, route: RouteReport): s
       owner: owner?.bolt ?? null,
       ownerName: owner && nameOf(owner.bolt),
       pattern: owner?.pattern ?? null,
-      pin: pinned === undefined ? null : { bolt: pinned, name: nameOf(pinned), state: stateOf(sight, pinned) },
+      pin: pinned === undefined ? null : { bolt: pinned, name: nameOf(pinned), state: stateOf(view, pinned) },
       others: others.map(text),
       nearest: owner === null ? Math.min(active.length, 3) : 0,
     },
@@ -101,17 +101,17 @@ export function wrongInRoute(sight: Sight, asked: string, route: RouteReport): s
 }
 
 /** What is wrong in the pattern conflicts of a status: each claim that overlaps an older one loses to the oldest. */
-export function wrongInContests(sight: Sight): string[] {
-  const claims = activeClaims(sight);
+export function wrongInContests(view: BoltView): string[] {
+  const claims = activeClaims(view);
   const contests = claims.flatMap((loser, at) => {
     const winner = claims
       .slice(0, at)
       .find(({ bolt, pattern }) => bolt !== loser.bolt && sharedHostname(loser.pattern, pattern) !== null);
     return winner === undefined ? [] : [[winner.bolt, winner.pattern, loser.bolt, loser.pattern]];
   });
-  const [taker, ...rivals] = activeRestClaims(sight);
+  const [taker, ...rivals] = activeRestClaims(view);
   if (taker !== undefined) contests.push(...rivals.map(({ bolt }) => [taker.bolt, rest, bolt, rest]));
-  const { contested, bolts } = sight.status;
+  const { contested, bolts } = view.status;
   const isWitnessed = contested.every(
     ({ witness, winnerPattern, loserPattern }) =>
       winnerPattern === rest ||

@@ -1,6 +1,6 @@
 /**
- * P2 for what a bolt may tell a machine. One that knows that it is out of the spanner serves nobody (PL-26), and one
- * with `policy.accept` leads its machines to no other bolts than those (KE-8). In the end a machine knows where to
+ * Checks what a bolt may tell a machine (P2). One that knows that it is out of the spanner serves nobody (PL-26), and
+ * one with `policy.accept` leads its machines to no other bolts than those (KE-8). In the end a machine knows where to
  * find the bolts that could take it over.
  */
 import type { AgentReply } from "../../../src/core/fleet-model/agent.ts";
@@ -11,9 +11,9 @@ import { mayHaveForgotten } from "../enrollment/ground-truth.ts";
 import { isOutside } from "../enrollment/news.ts";
 import type { Judge, Scene } from "../judge.ts";
 import type { Placements } from "./placements.ts";
-import { rejects, type Sight, type Sights } from "./sights.ts";
+import { rejects, type BoltView, type BoltViews } from "./bolt-views.ts";
 
-export function servingJudge(scene: Scene, sights: Sights, placements: Placements): Judge {
+export function servingJudge(scene: Scene, views: BoltViews, placements: Placements): Judge {
   let mayBeOut = false;
   /** The servers that were out at the last check. */
   let out: readonly SimProcess[] = [];
@@ -22,7 +22,7 @@ export function servingJudge(scene: Scene, sights: Sights, placements: Placement
       mayBeOut ||= type === "leave" || type === "remove" || type === "remove-signed";
     },
     check() {
-      if (mayBeOut && sights.isSmallWorld()) out = scene.world.processes.filter(isOutside);
+      if (mayBeOut && views.isSmallWorld()) out = scene.world.processes.filter(isOutside);
     },
     onBoltReply({ hostname }, by, request, reply) {
       // A check-in with a receipt is answered after a write, and may have been decided long before.
@@ -31,21 +31,21 @@ export function servingJudge(scene: Scene, sights: Sights, placements: Placement
         scene.fail("P2", by, `serves ${hostname}, although it knows that it is out of the spanner`, "authority");
       if (by.config.policyAccept === null) return;
       const named = boltsIn(reply);
-      const sight = named.length === 0 ? null : sights.of(by);
-      if (sight !== null && named.some((bolt) => rejects(sight, bolt)))
+      const view = named.length === 0 ? null : views.of(by);
+      if (view !== null && named.some((bolt) => rejects(view, bolt)))
         scene.fail("P2", by, `leads ${hostname} to a bolt whose policy it does not accept`, "authority");
     },
     audit({ members, quietUs }) {
-      for (const server of sights.isSmallWorld() ? members : []) {
+      for (const server of views.isSmallWorld() ? members : []) {
         // A list of a restored bolt, or of another one, may rank above those that this bolt signs.
         if (quietUs < 4 * server.config.checkinUs + 90_000_000 || mayHaveForgotten(scene, server, 0)) continue;
-        const sight = sights.of(server);
-        if (sight === null || sight.status.storeFailed !== null) continue;
+        const view = views.of(server);
+        if (view === null || view.status.storeFailed !== null) continue;
         for (const envoy of scene.world.envoys) {
           const list = envoy.saved?.fallback?.message;
-          const isOwn = list?.issuer === server.id && list.genesis === sight.status.genesis;
+          const isOwn = list?.issuer === server.id && list.genesis === view.status.genesis;
           if (!isOwn || envoy.placement()?.owner !== server.id || !placements.isSettled(envoy)) continue;
-          const wrong = wrongInFallback(sight, list.endpoints);
+          const wrong = wrongInFallback(view, list.endpoints);
           if (wrong !== null) scene.fail("P2", server, `has left ${envoy.hostname} with a fallback list ${wrong}`);
         }
       }
@@ -53,7 +53,7 @@ export function servingJudge(scene: Scene, sights: Sights, placements: Placement
   };
 }
 
-function wrongInFallback({ server, status, list }: Sight, endpoints: readonly BoltEndpoint[]): string | null {
+function wrongInFallback({ server, status, list }: BoltView, endpoints: readonly BoltEndpoint[]): string | null {
   if (endpoints.some(({ bolt }) => !list.isMember(bolt))) return "that names a former bolt";
   if (server.config.policyAccept !== null || list.members.length > statementLimits.endpoints) return null;
   const lacked = status.bolts.find(({ id, linkUp, addresses }) => {

@@ -1,6 +1,7 @@
 /**
- * P2, P6 and P8 for questions: what a bolt shows of members, pins, routes, invites and the recovery key is what its rows
- * mean. The status is also judged after every order about members, and all of it once more in the audit.
+ * Checks the answers to questions about the spanner (P2, P6, P8): what a bolt shows of members, pins, routes, invites
+ * and the recovery key is what its rows mean. The status is also judged after every order about members, and all of it
+ * once more in the audit.
  */
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import type { Body } from "../../../src/core/roster/row.ts";
@@ -10,7 +11,7 @@ import { sharedHostname } from "./globs.ts";
 import { invitesNamed, wrongInInvites } from "./invites.ts";
 import type { MemberList } from "./member-list.ts";
 import { claimsOf, wrongInContests, wrongInRoute } from "./owners.ts";
-import { differences, stateOf, type Sight, type Sights } from "./sights.ts";
+import { differences, stateOf, type BoltView, type BoltViews } from "./bolt-views.ts";
 
 /** The rows of those commands that a status has to list once they are undone. */
 const commands: readonly Body["kind"][] = [
@@ -45,26 +46,26 @@ const judgedAnswers: ReadonlySet<AdminAnswer["type"]> = new Set([
   "reconfigured",
 ]);
 
-export function shownJudge(scene: Scene, sights: Sights): Judge {
+export function shownJudge(scene: Scene, views: BoltViews): Judge {
   const judged = new Set<MemberList>();
-  const report = (promise: PromiseId, { server }: Sight, texts: readonly string[]): void => {
+  const report = (promise: PromiseId, { server }: BoltView, texts: readonly string[]): void => {
     for (const text of texts) scene.fail(promise, server, text);
   };
-  const judgeStatus = (sight: Sight): void => {
-    report("P2", sight, wrongInStatus(sight));
-    if (!judged.has(sight.list)) report("P8", sight, wrongInContests(sight));
-    judged.add(sight.list);
+  const judgeStatus = (view: BoltView): void => {
+    report("P2", view, wrongInStatus(view));
+    if (!judged.has(view.list)) report("P8", view, wrongInContests(view));
+    judged.add(view.list);
   };
   const judgeAnswer = (server: SimProcess, request: AdminRequest, answer: AdminAnswer | null): void => {
-    const sight = answer === null || answer.type === "refused" ? null : sights.of(server);
-    if (sight === null || answer === null) return;
-    judgeStatus("status" in answer && answer.type === "bolt" ? { ...sight, status: answer.status } : sight);
-    report("P2", sight, wrongInAnswer(sight, request, answer));
+    const view = answer === null || answer.type === "refused" ? null : views.of(server);
+    if (view === null || answer === null) return;
+    judgeStatus("status" in answer && answer.type === "bolt" ? { ...view, status: answer.status } : view);
+    report("P2", view, wrongInAnswer(view, request, answer));
     if (request.type === "route-explain" && answer.type === "route")
-      report("P8", sight, wrongInRoute(sight, request.hostname, answer.route));
-    const mints = "invite" in request ? invitesNamed(sight.list, request.invite) : sight.list.all("mint");
-    if (answer.type === "invites") report("P6", sight, wrongInInvites(scene, sight, mints, answer.invites));
-    if (answer.type === "revoked") report("P6", sight, wrongInInvites(scene, sight, mints, [answer.invite]));
+      report("P8", view, wrongInRoute(view, request.hostname, answer.route));
+    const mints = "invite" in request ? invitesNamed(view.list, request.invite) : view.list.all("mint");
+    if (answer.type === "invites") report("P6", view, wrongInInvites(scene, view, mints, answer.invites));
+    if (answer.type === "revoked") report("P6", view, wrongInInvites(scene, view, mints, [answer.invite]));
   };
   return {
     onAnswer({ to, request }, answer) {
@@ -76,12 +77,12 @@ export function shownJudge(scene: Scene, sights: Sights): Judge {
       const { running } = audit;
       const asked = new Set<MemberList>();
       for (const server of running) {
-        const sight = sights.of(server);
-        if (sight === null) continue;
-        judgeStatus(sight);
-        if (asked.has(sight.list)) continue;
-        asked.add(sight.list);
-        const routes = probesOf(sight).map((hostname) => ({ type: "route-explain", hostname }) as const);
+        const view = views.of(server);
+        if (view === null) continue;
+        judgeStatus(view);
+        if (asked.has(view.list)) continue;
+        asked.add(view.list);
+        const routes = probesOf(view).map((hostname) => ({ type: "route-explain", hostname }) as const);
         for (const request of [
           { type: "pins" },
           { type: "invite-list" },
@@ -95,14 +96,14 @@ export function shownJudge(scene: Scene, sights: Sights): Judge {
 }
 
 /** The hostnames whose owners are most likely wrong: those of conflicts, pinned ones, and one for each claim. */
-function probesOf(sight: Sight): string[] {
-  const witnesses = sight.status.contested.map(({ witness }) => witness);
-  const unclaimed = sight.list.members.some(({ restSince }) => restSince !== null) ? ["nobody.invalid"] : [];
-  const claimed = claimsOf(sight).flatMap(({ pattern }) => sharedHostname(pattern, "*") ?? []);
-  return [...new Set([...witnesses, ...sight.list.pins().keys(), ...unclaimed, ...claimed])].slice(0, probesMax);
+function probesOf(view: BoltView): string[] {
+  const witnesses = view.status.contested.map(({ witness }) => witness);
+  const unclaimed = view.list.members.some(({ restSince }) => restSince !== null) ? ["nobody.invalid"] : [];
+  const claimed = claimsOf(view).flatMap(({ pattern }) => sharedHostname(pattern, "*") ?? []);
+  return [...new Set([...witnesses, ...view.list.pins().keys(), ...unclaimed, ...claimed])].slice(0, probesMax);
 }
 
-export function wrongInStatus({ server, status, list }: Sight): string[] {
+export function wrongInStatus({ server, status, list }: BoltView): string[] {
   const undone = new Set(status.undone.map(({ row }) => row));
   const cuts = list.counting("remove").map(({ body }) => body);
   const unlisted = [...list.rows.values()].filter(({ id, origin, body }) => {
@@ -140,12 +141,12 @@ export function wrongInStatus({ server, status, list }: Sight): string[] {
   return [...found, ...wrong.slice(0, 1)];
 }
 
-function wrongInAnswer(sight: Sight, request: AdminRequest, answer: AdminAnswer): string[] {
-  const { list, server } = sight;
+function wrongInAnswer(view: BoltView, request: AdminRequest, answer: AdminAnswer): string[] {
+  const { list, server } = view;
   if (answer.type === "pins") {
     const pins = [...list.pins()].sort(([a], [b]) => (a < b ? -1 : 1));
     const shown = answer.pins.map(({ hostname, bolt, state, row, by }) => [hostname, bolt, state, row, by]);
-    const entries = pins.map(([hostname, { bolt, row }]) => [hostname, bolt, stateOf(sight, bolt), row.id, row.origin]);
+    const entries = pins.map(([hostname, { bolt, row }]) => [hostname, bolt, stateOf(view, bolt), row.id, row.origin]);
     return differences("the list of pins", { entries: shown }, { entries });
   }
   if (answer.type === "recovery") {
@@ -158,7 +159,7 @@ function wrongInAnswer(sight: Sight, request: AdminRequest, answer: AdminAnswer)
     );
   }
   if (answer.type === "identity") {
-    const own = sight.status.phase === "member" && list.seats.size > 1 ? list.seats.get(server.id) : undefined;
+    const own = view.status.phase === "member" && list.seats.size > 1 ? list.seats.get(server.id) : undefined;
     const claimed = own && { name: own.name, patterns: own.claims.map(({ pattern }) => pattern) };
     return differences("the identity", answer, { key: server.id, tlsPin: server.config.tlsPin, ...claimed });
   }

@@ -1,7 +1,7 @@
 /**
- * P2 for the machines that a bolt tells to wait. After a start it does so only for living peers, until they have answered,
- * and no longer than `stale_after` (docs/reference/removals.md). Any other passing cause has to pass, and no machine is sent
- * away for long.
+ * Checks the machines that a bolt tells to wait (P2). After a start it does so only for living peers, until they have
+ * answered, and no longer than `stale_after` (docs/reference/removals.md). Any other passing cause has to pass, and no
+ * machine is sent away for long.
  */
 import type { Input } from "../../../src/core/bolt/machine.ts";
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
@@ -10,7 +10,7 @@ import type { SimProcess } from "../../world/process.ts";
 import { mayHaveForgotten } from "../enrollment/ground-truth.ts";
 import { livingPeers, waitAfterStartUs } from "../enrollment/news.ts";
 import type { Judge, Scene } from "../judge.ts";
-import { areInTouch, type Sights } from "./sights.ts";
+import { areInTouch, type BoltViews } from "./bolt-views.ts";
 
 /** The causes that end by themselves. The others last until an operator acts, and I1 judges them. */
 const passing = /^(?:BUSY|REMEMBERING|RATE_LIMITED|STORAGE_\w+)$/u;
@@ -27,16 +27,16 @@ interface Start {
 
 export class WaitsJudge implements Judge {
   readonly #scene: Scene;
-  readonly #sights: Sights;
+  readonly #views: BoltViews;
   readonly #starts = new Map<SimProcess, Start>();
   /** The request for which each machine has been told to wait again and again, and when it first and last was. */
   readonly #waiting = new Map<SimEnvoy, { readonly type: string; readonly fromUs: number; readonly toUs: number }>();
   /** Whether the last step of any bolt was that of a timer. */
   #isTimer = false;
 
-  constructor(scene: Scene, sights: Sights) {
+  constructor(scene: Scene, views: BoltViews) {
     this.#scene = scene;
-    this.#sights = sights;
+    this.#views = views;
   }
 
   onInput(server: SimProcess, { type }: Input): void {
@@ -78,15 +78,15 @@ export class WaitsJudge implements Judge {
     const { world, history } = scene;
     const { nowUs } = world.loop;
     const start = this.#starts.get(server);
-    const sight = this.#sights.of(server);
-    if (start === undefined || sight === null) return null;
+    const view = this.#views.of(server);
+    if (start === undefined || view === null) return null;
     // A bolt waits again after a join, and for more after a restore.
     const hasJoined = history.requests.some(
       ({ to, epoch, request }) => to === server && epoch === server.epoch() && request.type === "join",
     );
     const isPlain = !hasJoined && !server.isResuming && !server.hasFailedWrite() && !mayHaveForgotten(scene, server, 0);
     if (!scene.judges("P2 the wait after a start has a cause", isPlain)) return null;
-    const peers = livingPeers(sight.list, server).map((id) => world.byId(id));
+    const peers = livingPeers(view.list, server).map((id) => world.byId(id));
     if (peers.length === 0) return "after its start, although it has no peer that counts as alive";
     // Its clock may be a tenth slow.
     if (0.9 * (nowUs - start.atUs) > start.waitUs) return "for longer than stale_after since its start";

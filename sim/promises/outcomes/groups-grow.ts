@@ -1,6 +1,6 @@
 /**
- * O2: a group that has fewer living machines than its token and license allow can grow within eight check-in intervals
- * and two minutes, given a valid token and a bolt that it reaches and that can write.
+ * Checks that a group that has fewer living machines than its token and license allow can grow within eight check-in
+ * intervals and two minutes, given a valid token and a bolt that it reaches and that can write (O2).
  */
 import type { SimEnvoy } from "../../world/envoy.ts";
 import { termsOf } from "../enrollment/license-terms.ts";

@@ -1,7 +1,7 @@
 /**
- * The judges of the outcomes O1 to O10 (docs/reference/promises.md). Each holds the fleet to one sentence that an operator
- * would say. It goes by what has happened in the simulated world, and knows nothing of how a bolt decides. So it also
- * objects where a rule is wrong, and the judge of that rule agrees with the product.
+ * The judges of outcomes (O1 to O10 in docs/reference/promises.md). Each holds the fleet to one sentence that an
+ * operator would say. It goes by what has happened in the simulated world, and knows nothing of how a bolt decides. So
+ * it also objects where a rule is wrong, and the judge of that rule agrees with the product.
  */
 import type { Judge, Scene } from "../judge.ts";
 import { badVersions } from "./bad-versions.ts";

@@ -1,4 +1,7 @@
-/** O3: no bolt enrolls a new machine beyond an aggregate license and its grace, by the capped counts that it has received. */
+/**
+ * Checks that no bolt enrolls a new machine beyond an aggregate license and its grace, by the capped counts that it has
+ * received (O3).
+ */
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -29,7 +32,7 @@ export function licenseHolds(scene: Scene): Judge {
   const accepted = new Map<SimProcess, number>();
   const seatsOf = (license: SimProcess["config"]["license"]): number => mostSeats(termsOf(license));
 
-  const sightOf = (server: SimProcess): Shown => {
+  const viewOf = (server: SimProcess): Shown => {
     const members = server.config.mode === "spanner" ? (server.status()?.bolts ?? []) : [];
     const counts = members.map(({ id, counters: { envoys } }) => {
       return [id, id === server.id ? envoys : Math.min(envoys, caps.get(id) ?? 0)] as const;
@@ -39,12 +42,12 @@ export function licenseHolds(scene: Scene): Judge {
   };
 
   /** A count may be out of date. Only so many of its machines count as have been at that bolt all along. */
-  const takenAt = (bolt: BoltId, sights: readonly Shown[]): number => {
+  const takenAt = (bolt: BoltId, views: readonly Shown[]): number => {
     const staying = [...homes].filter(
       ([envoy, home]) =>
-        home.bolt === bolt && home.sinceUs < (sights[0]?.atUs ?? 0) && envoy.placement()?.owner === bolt,
+        home.bolt === bolt && home.sinceUs < (views[0]?.atUs ?? 0) && envoy.placement()?.owner === bolt,
     );
-    return Math.min(new Set(staying.map(([{ id }]) => id)).size, ...sights.map(({ counts }) => counts.get(bolt) ?? 0));
+    return Math.min(new Set(staying.map(([{ id }]) => id)).size, ...views.map(({ counts }) => counts.get(bolt) ?? 0));
   };
 
   return {
@@ -59,7 +62,7 @@ export function licenseHolds(scene: Scene): Judge {
       for (const { id, config } of world.processes)
         caps.set(id, Math.min(caps.get(id) ?? freeTier.nodes, termsOf(config.license).nodes));
       for (const server of bolts())
-        shown.set(server, [...(shown.get(server) ?? []), sightOf(server)].slice(-checksBack));
+        shown.set(server, [...(shown.get(server) ?? []), viewOf(server)].slice(-checksBack));
     },
     onBoltReply: (envoy, by, request, reply) => {
       if (!envoy.isEphemeral && "nextMs" in reply && homes.get(envoy)?.bolt !== by.id)
@@ -68,10 +71,10 @@ export function licenseHolds(scene: Scene): Judge {
         return;
       const owner = bolts().find(({ id }) => id === reply.assignment.message.placement.owner);
       if (owner === undefined || !scene.judges("O3 an enrollment under an aggregate license", !by.isResuming)) return;
-      const sights = [...(shown.get(owner) ?? []), sightOf(owner)];
+      const views = [...(shown.get(owner) ?? []), viewOf(owner)];
       const takeOuts = history.requests.filter((sent) => sent.request.type === "take-out").length;
-      const taken = [...caps.keys()].reduce((sum, bolt) => sum + takenAt(bolt, sights), -takeOuts);
-      if (taken >= Math.max(...sights.map(({ seats }) => seats)))
+      const taken = [...caps.keys()].reduce((sum, bolt) => sum + takenAt(bolt, views), -takeOuts);
+      if (taken >= Math.max(...views.map(({ seats }) => seats)))
         scene.fail("O3", owner, `enrolls a machine although it knows the license to be full; ${taken} seats are taken`);
     },
   };

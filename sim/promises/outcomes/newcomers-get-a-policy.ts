@@ -1,4 +1,7 @@
-/** O7: a new machine of a group gets a policy within three check-ins, also while a rollout runs, pauses or is halted. */
+/**
+ * Checks that a new machine of a group gets a policy within three check-ins, also while a rollout runs, pauses or is
+ * halted (O7).
+ */
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";

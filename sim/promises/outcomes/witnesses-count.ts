@@ -1,4 +1,4 @@
-/** O4: no promotion succeeds after a witness has answered that it is linked to the primary. */
+/** Checks that no promotion succeeds after a witness has answered that it is linked to the primary (O4). */
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";

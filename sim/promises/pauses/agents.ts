@@ -1,6 +1,7 @@
 /**
- * P3 for a held agent: from the moment that it knows of a hold it begins no run, through restarts and moves, until the
- * time is up or it is released. It is held no longer than that, and tells its bolt of a hold only once its run has ended.
+ * Checks a held agent (P3): from the moment that it knows of a hold it begins no run, through restarts and moves, until
+ * the time is up or it is released. It is held no longer than that, and tells its bolt of a hold only once its run has
+ * ended.
  */
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";

@@ -1,7 +1,7 @@
 /**
- * P2 for freezes and holds at the bolts. One that an answer does not name as missing gives those machines no new version,
- * tells them of their holds, and takes none as a canary or blames its silence on a version. No bolt follows a pause that
- * nobody ordered, or that is over. P10: lists and checks show them.
+ * Checks freezes and holds at the bolts (P2). One that an answer does not name as missing gives those machines no new
+ * version, tells them of their holds, and takes none as a canary or blames its silence on a version. No bolt follows a
+ * pause that nobody ordered, or that is over. P10: lists and checks show them.
  */
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";

@@ -1,4 +1,7 @@
-/** The judges of freezes and holds (docs/operating/every-day.md). What they do to a rollout is also judged in ../rollouts. */
+/**
+ * The judges of freezes and holds (docs/operating/every-day.md). What they do to a rollout is also judged in
+ * ../rollouts.
+ */
 import type { Judge, Scene } from "../judge.ts";
 import { HeldAgents } from "./agents.ts";
 import { PausedBolts } from "./bolts.ts";

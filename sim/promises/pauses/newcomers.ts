@@ -1,7 +1,7 @@
 /**
- * P3 for a machine without a policy under a freeze: it gets the version that was live when a freeze of its name was
- * ordered, or the base of that time, and no other. It gets no withdrawn one. A bolt that gives it none has a cause, and
- * says so.
+ * Checks a machine without a policy under a freeze (P3): it gets the version that was live when a freeze of its name
+ * was ordered, or the base of that time, and no other. It gets no withdrawn one. A bolt that gives it none has a cause,
+ * and says so.
  */
 import type { CheckIn, Served } from "../../../src/core/fleet-model/agent.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";

@@ -1,4 +1,6 @@
-/** What operators know of their freezes and holds from the answers that they got, and so what a bolt must and may do. */
+/**
+ * What operators know of their freezes and holds from the answers that they got, and so what a bolt must and may do.
+ */
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { PauseReport } from "../../../src/core/protocol/pauses.ts";
 import type { SimProcess } from "../../world/process.ts";

@@ -1,6 +1,6 @@
 /**
- * P3 for an agent by itself, by the table in its manual: when it asks and when it applies after a start, and that it
- * goes on applying while no bolt answers.
+ * Checks an agent by itself against the table in its manual (P3): when it asks and when it applies after a start, and
+ * that it goes on applying while no bolt answers.
  */
 import type { AgentAct } from "../../world/context.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";

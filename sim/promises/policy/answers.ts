@@ -1,4 +1,7 @@
-/** P2 for what bolts say about versions: the answers to a publish and its preview, and to status, history, diff and export. */
+/**
+ * Checks what bolts say about versions (P2): the answers to a publish and its preview, and to status, history, diff and
+ * export.
+ */
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import { Malformed } from "../../../src/core/kernel/bytes.ts";
 import { decodePolicy } from "../../../src/core/policy/codec.ts";

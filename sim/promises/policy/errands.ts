@@ -1,6 +1,6 @@
 /**
- * What bolts give agents beside their policy. A machine gets only the files and the catalogs for dry runs that are meant
- * for it, makes only dry runs that its authors have signed, and the operator is told what the machine has found.
+ * What bolts give agents beside their policy. A machine gets only the files and the catalogs for dry runs that are
+ * meant for it, makes only dry runs that its authors have signed, and the operator is told what the machine has found.
  */
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { DryRunCatalog, DryRunQuestion, DryRunReport } from "../../../src/core/fleet-model/dry-run.ts";

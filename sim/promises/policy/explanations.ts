@@ -1,4 +1,4 @@
-/** P2 for what a bolt says about one machine: which crates it gets and why, and what a version changed for it. */
+/** Checks what a bolt says about one machine (P2): which crates it gets and why, and what a version changed for it. */
 import { sha256Hex } from "../../../src/core/kernel/digest.ts";
 import { filesOf } from "../../../src/core/policy/file-source.ts";
 import type { Policy } from "../../../src/core/policy/policy.ts";

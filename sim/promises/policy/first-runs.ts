@@ -1,4 +1,6 @@
-/** P3 for a machine whose first run fails: its agent repeats it as the manual says, and then keeps to its interval. */
+/**
+ * Checks a machine whose first run fails (P3): its agent repeats it as the manual says, and then keeps to its interval.
+ */
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import { thisBuild } from "../../world/build.ts";
 import type { AgentAct } from "../../world/context.ts";

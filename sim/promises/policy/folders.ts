@@ -1,5 +1,5 @@
 /**
- * P2 for a publish from stacks/ that is not forced: it never undoes a version that came from elsewhere since the
+ * Checks a publish from stacks/ that is not forced (P2): it never undoes a version that came from elsewhere since the
  * server's last publish or pull, or one that is newer than its backup, and brings back nothing that a rollback has
  * withdrawn. Where none of that can be, it passes.
  */

@@ -1,5 +1,5 @@
 /**
- * P2 for what interrupts an agent. After a push it checks in, at once or when its request has ended. It cuts a run
+ * Checks what interrupts an agent (P2). After a push it checks in, at once or when its request has ended. It cuts a run
  * short exactly when its bolt gives it another catalog and says that a rollback has withdrawn the run's version.
  */
 import type { HeldPolicy } from "../../../src/core/agent/machine.ts";

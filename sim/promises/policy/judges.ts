@@ -1,4 +1,6 @@
-/** The judges of P3, of P2 for publishes, rollbacks and pushes, and of rollouts, freezes and holds. */
+/**
+ * The judges of what machines apply (P3), of publishes, rollbacks and pushes (P2), and of rollouts, freezes and holds.
+ */
 import type { Judge, Scene } from "../judge.ts";
 import { pauseJudges } from "../pauses/judges.ts";
 import { rolloutJudges } from "../rollouts/judges.ts";

@@ -1,6 +1,6 @@
 /**
- * P2 for `policy.keep`: a bolt can roll back to each version within it that it has served with all its files. That goes
- * for the versions of a standalone server too, after it has founded a spanner.
+ * Checks `policy.keep` (P2): a bolt can roll back to each version within it that it has served with all its files. That
+ * goes for the versions of a standalone server too, after it has founded a spanner.
  */
 import { filesOf } from "../../../src/core/policy/file-source.ts";
 import type { VersionReport } from "../../../src/core/protocol/policy.ts";

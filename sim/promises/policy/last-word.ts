@@ -1,6 +1,7 @@
 /**
- * P2 for publishes and rollbacks: a bolt serves only what was published, a rollback to a version has that version's
- * content, and in the end all bolts serve one version, which nothing that any of them has served or confirmed replaces.
+ * Checks publishes and rollbacks (P2): a bolt serves only what was published, a rollback to a version has that
+ * version's content, and in the end all bolts serve one version, which nothing that any of them has served or confirmed
+ * replaces.
  */
 import { encodePolicy, unsigned } from "../../../src/core/policy/codec.ts";
 import { policyDigest } from "../../../src/core/policy/live.ts";

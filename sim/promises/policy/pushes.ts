@@ -1,7 +1,7 @@
 /**
- * P2 for pushes: a machine that the answer lists makes a run, at once if the push was delivered, and else
- * after its next check-in. The answer lists the machines that were chosen and no others, and no machine runs for a
- * push that nobody ordered.
+ * Checks pushes (P2): a machine that the answer lists makes a run, at once if the push was delivered, and else after
+ * its next check-in. The answer lists the machines that were chosen and no others, and no machine runs for a push that
+ * nobody ordered.
  */
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";

@@ -1,6 +1,7 @@
 /**
- * P3 with authors on. A machine applies only what enough of them have signed for it, follows only lists that they have
- * signed, and never goes back to an older release. A bolt serves and confirms only what is signed, and takes what is.
+ * Checks signed policies (P3). A machine applies only what enough of them have signed for it, follows only lists that
+ * they have signed, and never goes back to an older release. A bolt serves and confirms only what is signed, and takes
+ * what is.
  */
 import type { Trust } from "../../../src/core/authors/judge.ts";
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";

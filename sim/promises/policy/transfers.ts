@@ -1,7 +1,8 @@
 /**
- * What a slow or distant line must not cost. A source file that a line can carry arrives in a time that follows from its
- * bytes, and crosses the line about once (P3). A link that carries bytes is not closed as silent (P10), and a publish is
- * not refused for files that the standby has (P2). All of it is judged by the simulated lines, disks and machines.
+ * What a slow or distant line must not cost. A source file that a line can carry arrives in a time that follows from
+ * its bytes, and crosses the line about once (P3). A link that carries bytes is not closed as silent (P10), and a
+ * publish is not refused for files that the standby has (P2). All of it is judged by the simulated lines, disks and
+ * machines.
  */
 import type { Input } from "../../../src/core/bolt/machine.ts";
 import { hangs } from "../../../src/core/driver/redial.ts";

@@ -1,4 +1,4 @@
-/** P4 and P5 for lists of envoys, their counts and single envoys. */
+/** Checks lists of envoys, their counts and single envoys (P4, P5). */
 import { comparePlacements, isSamePlacement } from "../../../src/core/fleet-model/placement.ts";
 import { policyStates } from "../../../src/core/fleet-model/policy-state.ts";
 import { drifts, statuses } from "../../../src/core/fleet-model/run-codec.ts";
@@ -57,23 +57,23 @@ export function viewOf(evidence: Evidence, readings: Walk<Sourced>): View {
 
 /** The standing of a machine since the moment up to which its bolt is known; null if the view lacks that bolt. */
 export function standingIn(evidence: Evidence, machine: LoggedMachine, { known, toUs }: View): Whereabouts | null {
-  const bolt = machine.stays.findLast(({ fromUs }) => fromUs < toUs)?.server.id;
+  const bolt = machine.sessions.findLast(({ fromUs }) => fromUs < toUs)?.server.id;
   const fromUs = bolt === undefined ? undefined : known.get(bolt);
   if (fromUs === undefined || mayBePromised(evidence, machine, { fromUs, toUs })) return null;
   return whereaboutsOf(evidence, machine, { fromUs, toUs });
 }
 
 function factsIn({ policy }: View, standing: Whereabouts): FilterInputs {
-  const { stay, run } = standing;
+  const { session, run } = standing;
   return {
     ...factsOf(standing),
-    policyState: policyStateBy(policy, stay.hostname, run === null ? "" : run?.fingerprint),
+    policyState: policyStateBy(policy, session.hostname, run === null ? "" : run?.fingerprint),
   };
 }
 
 /** Whether no other bolt of the view can have a row of this machine. */
-function isSettled(evidence: Evidence, { machine, stay }: Whereabouts, view: View): boolean {
-  const isNew = stay.fromUs >= view.fromUs && stay.placement.generation > 1;
+function isSettled(evidence: Evidence, { machine, session }: Whereabouts, view: View): boolean {
+  const isNew = session.fromUs >= view.fromUs && session.placement.generation > 1;
   return !isNew && !mayLinger(evidence, machine, view);
 }
 
@@ -90,7 +90,7 @@ export function boundsOf(
     const standing = standingIn(evidence, machine, view);
     if (standing !== null && isSettled(evidence, standing, view) && !mayBeRemoved(evidence, machine, view))
       sure.push(standing);
-    else unsure += machine.stays.length + 1;
+    else unsure += machine.sessions.length + 1;
   }
   return (passes) => {
     const verdicts = sure.map(passes);
@@ -201,7 +201,9 @@ function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"envoys", "envoys">>
     (descending ? -1 : 1) * (a.value - b.value || compareText(a.hostname, b.hostname) || compareText(a.envoy, b.envoy));
   const placeOf = (standing: Whereabouts): Place | null => {
     const value = valueOf(sort, factsOf(standing), standing.run === null ? 0 : standing.run?.startedMs);
-    return value === undefined ? null : { value, hostname: standing.stay.hostname, envoy: standing.machine.agent.id };
+    return value === undefined
+      ? null
+      : { value, hostname: standing.session.hostname, envoy: standing.machine.agent.id };
   };
   const rows = walk.flatMap(({ answer }) => answer.envoys);
   const places = rows.map((row) => ({ ...row, value: valueOf(sort, row, row.lastRunMs) ?? 0 }));
@@ -260,8 +262,8 @@ function judgeMoving(
   if (bolt !== null || at !== null || !calm.isClear(lately, "servers") || !walk.every(({ areAllThere }) => areAllThere))
     return;
   for (const machine of log.machines.values()) {
-    const before = machine.stays.findLast(({ fromUs }) => fromUs < view.fromUs);
-    const after = machine.stays.find(({ toUs }) => toUs > view.toUs);
+    const before = machine.sessions.findLast(({ fromUs }) => fromUs < view.fromUs);
+    const after = machine.sessions.find(({ toUs }) => toUs > view.toUs);
     if (before === undefined || after === undefined || machine.hostnames.size > 1 || machine.enrolledUs > before.fromUs)
       continue;
     const isKnown = view.known.has(before.server.id) && view.known.has(after.server.id);
@@ -279,9 +281,9 @@ function judgeMoving(
 }
 
 /** Whether the agent was restored to a placement below one that it had, so that another bolt's row counts. */
-function isOutranked({ machine, stay }: Whereabouts): boolean {
-  const earlier = machine.stays.slice(0, machine.stays.indexOf(stay));
-  return earlier.some(({ placement }) => comparePlacements(placement, stay.placement) > 0);
+function isOutranked({ machine, session }: Whereabouts): boolean {
+  const earlier = machine.sessions.slice(0, machine.sessions.indexOf(session));
+  return earlier.some(({ placement }) => comparePlacements(placement, session.placement) > 0);
 }
 
 /** `isMerged`: the answer had the rows of all bolts side by side, and so could tell which is the newest. */
@@ -312,18 +314,18 @@ function judgeRow(evidence: Evidence, row: EnvoyReport, view: View, isMerged: bo
   if (row.moving !== undefined && mayBePromised(evidence, machine, view))
     scene.excuse("interrupted-move", [machine.agent]);
   if (standing === null || isOutranked(standing)) return;
-  const { stay, run, status, drift, reachability } = standing;
-  if (!isSamePlacement(stay.placement, { ...row, owner: row.bolt })) {
+  const { session, run, status, drift, reachability } = standing;
+  if (!isSamePlacement(session.placement, { ...row, owner: row.bolt })) {
     if (isMerged ? machine.hostnames.size === 1 : isSettled(evidence, standing, view))
-      fail("P5", `at ${row.boltName}, under another placement than ${stay.server.name} serves`);
+      fail("P5", `at ${row.boltName}, under another placement than ${session.server.name} serves`);
     else scene.excuse("listed-twice", [machine.agent]);
     return;
   }
-  if (row.hostname !== stay.hostname || row.boltName !== view.names.get(row.bolt)) fail("P5", "under a wrong name");
+  if (row.hostname !== session.hostname || row.boltName !== view.names.get(row.bolt)) fail("P5", "under a wrong name");
   // The bolt that answers may know the machine's arrival, and its last run, from a notice and not from a copy.
   if (
-    stay.placement.generation > 1 &&
-    stay.fromUs > view.fromUs - 4 * evidence.calm.heartbeatUs &&
+    session.placement.generation > 1 &&
+    session.fromUs > view.fromUs - 4 * evidence.calm.heartbeatUs &&
     fromUs < view.toUs - 3_000_000
   )
     return;
@@ -348,7 +350,7 @@ function judgeFacts(evidence: Evidence, row: EnvoyReport, view: View): void {
   if (machine === undefined || machine.isCloned) return;
   const shown = shownFacts(row);
   const standing = standingIn(evidence, machine, view);
-  const sure = standing?.stay.server.id === row.bolt ? standing.machineFacts : undefined;
+  const sure = standing?.session.server.id === row.bolt ? standing.machineFacts : undefined;
   if (sure !== undefined && !isShownAs(sure, shown, evidence.scene))
     evidence.scene.fail("P4", view.server, `shows ${shown === null ? "no" : "outdated"} facts of ${row.hostname}`);
   if (shown !== null && !machine.agent.allFacts.some((facts) => isShownAs(facts, shown, evidence.scene)))
@@ -447,9 +449,9 @@ function judgeUnknown(evidence: Evidence, reading: ReadingOf<"envoy-show", "refu
   const text = reading.request.envoy.toLowerCase();
   for (const machine of evidence.log.machines.values()) {
     const standing = whereaboutsOf(evidence, machine, reading);
-    if (standing === null || !reading.members.includes(standing.stay.server.id) || isOutranked(standing)) continue;
+    if (standing === null || !reading.members.includes(standing.session.server.id) || isOutranked(standing)) continue;
     if (mayBeRemoved(evidence, machine, reading)) continue;
-    if (standing.stay.hostname === text || (text.length >= 10 && machine.agent.id.startsWith(text)))
-      evidence.scene.fail("P5", reading.server, `says that no bolt serves ${standing.stay.hostname}, and one does`);
+    if (standing.session.hostname === text || (text.length >= 10 && machine.agent.id.startsWith(text)))
+      evidence.scene.fail("P5", reading.server, `says that no bolt serves ${standing.session.hostname}, and one does`);
   }
 }

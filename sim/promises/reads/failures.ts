@@ -1,4 +1,4 @@
-/** P4 for failures: which resources fail on which machines, since when, and how their number has changed. */
+/** Checks failures (P4): which resources fail on which machines, since when, and how their number has changed. */
 import type { AppliedRun, Run } from "../../../src/core/fleet-model/run.ts";
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { FailingSince } from "../../../src/core/protocol/runs.ts";
@@ -123,11 +123,11 @@ function judgeReason(
 
 /** Whether the bolt that has the machine must know where its series began: it has seen all, or was handed all. */
 function mustKnowStart({ scene, calm }: Evidence, { machine, isWhole }: Series, { fromUs, toUs }: Span): boolean {
-  const { stays, enrolledUs } = machine;
-  const [first] = stays;
+  const { sessions, enrolledUs } = machine;
+  const [first] = sessions;
   const mayBeForgotten = scene.history.hasRewoundSince(
     machine.knownUs,
-    stays.map(({ server }) => server),
+    sessions.map(({ server }) => server),
   );
   if (
     !isWhole ||
@@ -136,8 +136,8 @@ function mustKnowStart({ scene, calm }: Evidence, { machine, isWhole }: Series, 
     scene.struck.excuses("twin", boltsOf(machine), { fromUs: 0, toUs })
   )
     return false;
-  if (stays.length === 1) return true;
-  const isSettled = (stays.at(-1)?.fromUs ?? 0) < fromUs - 20_000_000 && enrolledUs <= first.fromUs;
+  if (sessions.length === 1) return true;
+  const isSettled = (sessions.at(-1)?.fromUs ?? 0) < fromUs - 20_000_000 && enrolledUs <= first.fromUs;
   const wasParted = scene.history.requests.some(({ request }) => /^(?:remove|leave)$/u.test(request.type));
   return isSettled && !wasParted && calm.latencyUs < 500_000 && calm.isClear({ fromUs: first.toUs, toUs }, "servers");
 }
@@ -172,7 +172,7 @@ function judgeFailing(evidence: Evidence, walk: Walk<ReadingOf<"run-failing", "r
     judgeReason(evidence, series, row, view, fail);
     judgeSince(evidence, series, row, view, fail);
     const standing = standingIn(evidence, series.machine, view);
-    if (standing?.stay.server.id === row.bolt && (standing.run?.number ?? row.number) !== row.number)
+    if (standing?.session.server.id === row.bolt && (standing.run?.number ?? row.number) !== row.number)
       fail("shows another run than the newest");
   }
   const fits = ({ machine, run }: Whereabouts): boolean | undefined => {

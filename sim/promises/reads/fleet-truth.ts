@@ -17,7 +17,7 @@ import {
   type Acknowledged,
   type LoggedMachine,
   type MachineLog,
-  type Stay,
+  type Session,
 } from "./machine-log.ts";
 import { fitsFacts, sureFacts } from "./machine-facts.ts";
 import type { Facts as MachineFacts } from "../../../src/core/policy/facts.ts";
@@ -34,7 +34,7 @@ export interface Evidence {
 
 export interface Whereabouts {
   readonly machine: LoggedMachine;
-  readonly stay: Stay;
+  readonly session: Session;
   /** The newest run that its bolt had; null for none. */
   readonly run: Run | null | undefined;
   readonly status: EnvoyStatus | undefined;
@@ -68,37 +68,50 @@ export function startUsOf({ agent }: LoggedMachine, { startedMs }: Pick<Run, "st
 
 /** Null unless the machine was surely at one bolt all through the span. */
 export function whereaboutsOf(evidence: Evidence, machine: LoggedMachine, span: Span): Whereabouts | null {
-  const stay = machine.stays.find((one) => one.fromUs < span.fromUs && span.toUs < endOf(evidence, machine, one));
-  if (stay === undefined || machine.isCloned || evidence.scene.world.hasTwin(stay.server.id)) return null;
-  const runs = settledRuns(evidence, machine, stay, span);
+  const session = machine.sessions.find((one) => one.fromUs < span.fromUs && span.toUs < endOf(evidence, machine, one));
+  if (session === undefined || machine.isCloned || evidence.scene.world.hasTwin(session.server.id)) return null;
+  const runs = settledRuns(evidence, machine, session, span);
   const run = runs && (runs.at(-1) ?? null);
   // A bolt that has served the machine before, or has a record of it from a copy, may count from earlier runs.
-  const isFirst = machine.stays.find(({ server }) => server === stay.server) === stay;
+  const isFirst = machine.sessions.find(({ server }) => server === session.server) === session;
   const hasCleanRun = runs?.some(({ error, counts }) => error === null && counts.changed === 0) === true;
   const drift = runs && (isFirst || hasCleanRun) ? driftBy(runs) : undefined;
   const status = run === undefined ? undefined : statusBy(run);
-  const reachability = reachabilityOf(evidence, machine, stay, span);
-  return { machine, stay, run, status, drift, reachability, machineFacts: sureFacts(evidence, machine, stay, span) };
+  const reachability = reachabilityOf(evidence, machine, session, span);
+  return {
+    machine,
+    session,
+    run,
+    status,
+    drift,
+    reachability,
+    machineFacts: sureFacts(evidence, machine, session, span),
+  };
 }
 
-/** The last stay goes on if its machine still checks in when all is at rest. */
-function endOf({ restUs }: Evidence, { stays }: LoggedMachine, stay: Stay): number {
-  return stay === stays.at(-1) && stay.toUs > restUs - 1.5 * stay.intervalUs ? Infinity : stay.toUs;
+/** The last session goes on if its machine still checks in when all is at rest. */
+function endOf({ restUs }: Evidence, { sessions }: LoggedMachine, session: Session): number {
+  return session === sessions.at(-1) && session.toUs > restUs - 1.5 * session.intervalUs ? Infinity : session.toUs;
 }
 
-/** The runs that the bolt took in this stay; undefined if it may have taken one in the span, or has any from before. */
-function settledRuns({ scene, calm }: Evidence, machine: LoggedMachine, stay: Stay, span: Span): Run[] | undefined {
+/** The runs that the bolt took in this session; undefined if it may have taken one in the span, or has any from before. */
+function settledRuns(
+  { scene, calm }: Evidence,
+  machine: LoggedMachine,
+  session: Session,
+  span: Span,
+): Run[] | undefined {
   const isOpen = ({ run, atUs }: Acknowledged): boolean => atUs >= span.fromUs && startUsOf(machine, run) <= span.toUs;
   if (machine.acknowledged.some(isOpen)) return undefined;
   const taken = machine.acknowledged.filter(({ server, placement, atUs }) => {
-    const isInStay = server === stay.server && isSamePlacement(placement, stay.placement);
-    return isInStay && stay.fromUs <= atUs && atUs < span.fromUs;
+    const isInSession = server === session.server && isSamePlacement(placement, session.placement);
+    return isInSession && session.fromUs <= atUs && atUs < span.fromUs;
   });
   const last = taken.at(-1);
   if (last === undefined) return machine.made.length === 0 ? [] : undefined;
   // The bolt may have stored a run and died before it said so, and a restored agent never reports that run again.
   const later = { fromUs: last.atUs, toUs: Infinity };
-  if (scene.struck.excuses("agent image", [machine.agent], later) && !calm.wasLeftAlone(stay.server.name, later))
+  if (scene.struck.excuses("agent image", [machine.agent], later) && !calm.wasLeftAlone(session.server.name, later))
     return undefined;
   return distinctRuns(taken);
 }
@@ -113,7 +126,7 @@ function distinctRuns(taken: readonly Acknowledged[]): Run[] {
 /** What the runs up to the one that a row names say, however old the row is; null if nobody acknowledged that run. */
 export function healthAt(
   { scene }: Evidence,
-  { agent, acknowledged, stays, knownUs }: LoggedMachine,
+  { agent, acknowledged, sessions, knownUs }: LoggedMachine,
   row: EnvoyReport,
 ): Pick<Whereabouts, "status" | "drift"> | null {
   const taken = acknowledged.filter(({ server }) => server.id === row.bolt);
@@ -127,26 +140,32 @@ export function healthAt(
   );
   const hasAll =
     isKept && agent.departures.forgottenUs(row.bolt) < 0 && runs.every(({ number }, place) => number === place + 1);
-  const isFirst = stays[0]?.server.id === row.bolt && isSamePlacement(stays[0].placement, { ...row, owner: row.bolt });
+  const isFirst =
+    sessions[0]?.server.id === row.bolt && isSamePlacement(sessions[0].placement, { ...row, owner: row.bolt });
   // Of two servers with one key, each has counted only the runs that it took itself.
   const isCounted = hasAll && isFirst && !scene.world.hasTwin(row.bolt);
   return { status: statusBy(last), drift: isCounted ? driftBy(runs) : undefined };
 }
 
 /** A bolt waits for two and a half of the intervals that it has observed, and less after the agent's process ended. */
-function reachabilityOf({ calm }: Evidence, machine: LoggedMachine, stay: Stay, span: Span): Reachability | undefined {
-  const silence = stay.silences.find((one) => overlaps(one, span));
+function reachabilityOf(
+  { calm }: Evidence,
+  machine: LoggedMachine,
+  session: Session,
+  span: Span,
+): Reachability | undefined {
+  const silence = session.silences.find((one) => overlaps(one, span));
   if (silence === undefined) {
-    const lately = { fromUs: span.fromUs - 2 * stay.intervalUs, toUs: span.toUs };
+    const lately = { fromUs: span.fromUs - 2 * session.intervalUs, toUs: span.toUs };
 
-    const isHeard = span.toUs < stay.toUs + 2 * stay.intervalUs && calm.wasLeftAlone(stay.server.name, lately);
+    const isHeard = span.toUs < session.toUs + 2 * session.intervalUs && calm.wasLeftAlone(session.server.name, lately);
     return isHeard && !mayHaveStopped(machine, lately) ? "online" : undefined;
   }
-  const earlier = stay.silences.filter(({ toUs }) => toUs <= silence.fromUs);
-  const timeoutUs = 2.75 * stay.longestUs * 1.4 ** earlier.length + 10_000_000;
+  const earlier = session.silences.filter(({ toUs }) => toUs <= silence.fromUs);
+  const timeoutUs = 2.75 * session.longestUs * 1.4 ** earlier.length + 10_000_000;
   const isLong = span.fromUs > silence.fromUs + timeoutUs && span.toUs < silence.toUs - 1_000_000;
-  const wasListening = calm.wasLeftAlone(stay.server.name, { fromUs: silence.fromUs, toUs: span.toUs });
-  return isLong && wasListening && machine.stays[0] === stay ? "offline" : undefined;
+  const wasListening = calm.wasLeftAlone(session.server.name, { fromUs: silence.fromUs, toUs: span.toUs });
+  return isLong && wasListening && machine.sessions[0] === session ? "offline" : undefined;
 }
 
 /** Whether a hostname fits a pattern; undefined for patterns with more than stars, which are not judged here. */
@@ -164,10 +183,10 @@ export type FilterInputs = {
   readonly machineFacts?: MachineFacts | null | undefined;
 };
 
-export function factsOf({ stay, run, status, drift, reachability, machineFacts }: Whereabouts): FilterInputs {
+export function factsOf({ session, run, status, drift, reachability, machineFacts }: Whereabouts): FilterInputs {
   const policyVersion = run === null ? 0 : run?.policyVersion;
   return {
-    hostname: stay.hostname,
+    hostname: session.hostname,
     status,
     drift,
     reachability,
@@ -200,7 +219,7 @@ export function wasTakenOut(evidence: Evidence, machine: LoggedMachine, atUs: nu
     const { answer, sentUs, answeredUs } = sent;
     if (answer?.type !== "taken-out" || answer.dryRun || answer.envoy !== machine.agent.id) return false;
     const doneUs = answeredUs ?? Infinity;
-    const isBack = machine.enrolledUs > sentUs || (machine.stays.at(-1)?.toUs ?? 0) > doneUs;
+    const isBack = machine.enrolledUs > sentUs || (machine.sessions.at(-1)?.toUs ?? 0) > doneUs;
     if (doneUs >= atUs || isBack) return false;
     return (answer.missing.length === 0 && !history.hasRewoundSince(sentUs)) || hasSpread(evidence, sent, atUs);
   });
@@ -255,17 +274,17 @@ export function mayBePromised({ scene, calm }: Evidence, { hostnames }: LoggedMa
  * machine, or whose disk or agent was restored. They find that out when they hear each other again.
  */
 export function mayLinger({ scene, calm }: Evidence, machine: LoggedMachine, span: Span): boolean {
-  const { stays, isCloned, agent, offeredTo, knownUs } = machine;
+  const { sessions, isCloned, agent, offeredTo, knownUs } = machine;
   const past = { fromUs: 0, toUs: span.toUs };
   if (isCloned || scene.struck.excuses("twin", boltsOf(machine), past)) return true;
   const hasOldImage = scene.struck.excuses("agent image", [agent], past);
   const fence = agent.placement()?.fence ?? Infinity;
-  const isAwaitedAbove = (): boolean => offeredTo.size > 0 && stays.some(({ placement }) => placement.fence > fence);
+  const isAwaitedAbove = (): boolean => offeredTo.size > 0 && sessions.some(({ placement }) => placement.fence > fence);
   if (hasOldImage && isAwaitedAbove()) {
     scene.excuse("restored-while-moving", [agent]);
     return true;
   }
   if (calm.holds(span, "members")) return false;
   const wasRestored = scene.history.hasRewoundSince(knownUs) || hasOldImage;
-  return wasRestored || stays.some(({ placement }) => placement.fence > 0);
+  return wasRestored || sessions.some(({ placement }) => placement.fence > 0);
 }

@@ -1,6 +1,6 @@
 /**
- * P9: a journal has the orders that its bolt answered, its pages add up to what is on its disk, and `audit verify`
- * calls it broken exactly when somebody has changed it. kept-journals.ts judges what outlives a disk.
+ * Checks journals (P9): a journal has the orders that its bolt answered, its pages add up to what is on its disk, and
+ * `audit verify` calls it broken exactly when somebody has changed it. kept-journals.ts judges what outlives a disk.
  */
 import { sha256Hex } from "../../../src/core/kernel/digest.ts";
 import type { BoltId } from "../../../src/core/kernel/id.ts";

@@ -1,6 +1,7 @@
 /**
- * The judges of P4, P5 and P9. While a run lasts they only collect what happens and what is answered. They judge at its
- * end, because what a machine did after a question often shows what was true when it was asked.
+ * The judges of what bolts report of machines and runs (P4), of lists across bolts (P5), and of journals (P9). While a
+ * run lasts they only collect what happens and what is answered. They judge at its end, because what a machine did
+ * after a question often shows what was true when it was asked.
  */
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import type { SimProcess } from "../../world/process.ts";

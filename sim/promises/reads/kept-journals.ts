@@ -1,6 +1,7 @@
 /**
- * P9 after an incident: a confirmed order can be read although its bolt is dead, has left, was removed or was restored,
- * or the answer names the journal that lacks it. Naming is enough only if no keeper can be expected to have the entry.
+ * Checks journals after an incident (P9): a confirmed order can be read although its bolt is dead, has left, was
+ * removed or was restored, or the answer names the journal that lacks it. Naming is enough only if no keeper can be
+ * expected to have the entry.
  */
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { JournalEntry, JournalListRequest, JournalOrder } from "../../../src/core/protocol/journal.ts";

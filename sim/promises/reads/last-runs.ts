@@ -1,6 +1,9 @@
-/** P4 at rest: bolts have been told of every run that changed something, and of how the last run left its machine. */
+/**
+ * Checks the reported runs once all is at rest (P4): bolts have been told of every run that changed something, and of
+ * how the last run left its machine.
+ */
 import { whereaboutsOf, startUsOf, statusBy, type Evidence } from "./fleet-truth.ts";
-import { mayHaveStopped, type LoggedMachine, type Stay } from "./machine-log.ts";
+import { mayHaveStopped, type LoggedMachine, type Session } from "./machine-log.ts";
 
 /** So many unreported runs wait on an agent's disk. */
 const queueLength = 20;
@@ -9,18 +12,18 @@ export function judgeLastRuns(evidence: Evidence): void {
   const { log, calm, restUs } = evidence;
   if (restUs === Infinity || !log.hasAllRuns()) return;
   for (const machine of log.machines.values()) {
-    const stay = whereaboutsOf(evidence, machine, { fromUs: restUs, toUs: restUs })?.stay;
-    if (stay === undefined) continue;
+    const session = whereaboutsOf(evidence, machine, { fromUs: restUs, toUs: restUs })?.session;
+    if (session === undefined) continue;
     // Reports are paced, and a bolt that could not write has had its agents wait.
-    const lately = { fromUs: restUs - 3 * stay.intervalUs - 60_000_000, toUs: restUs };
-    const isDue = stay.fromUs <= lately.fromUs && calm.isClear(lately, "running");
+    const lately = { fromUs: restUs - 3 * session.intervalUs - 60_000_000, toUs: restUs };
+    const isDue = session.fromUs <= lately.fromUs && calm.isClear(lately, "running");
     if (!evidence.scene.judges("P4 the last run is shown", isDue)) continue;
-    judgeState(evidence, machine, stay, lately.fromUs);
-    judgeChanges(evidence, machine, stay, lately.fromUs);
+    judgeState(evidence, machine, session, lately.fromUs);
+    judgeChanges(evidence, machine, session, lately.fromUs);
   }
 }
 
-function judgeState({ scene }: Evidence, machine: LoggedMachine, stay: Stay, sinceUs: number): void {
+function judgeState({ scene }: Evidence, machine: LoggedMachine, session: Session, sinceUs: number): void {
   const { made, acknowledged, restarts } = machine;
   const real = made.findLast((run) => startUsOf(machine, run) < sinceUs);
   // A machine that no line of the policy matches runs no more, and a restored agent may not know its last run.
@@ -31,12 +34,12 @@ function judgeState({ scene }: Evidence, machine: LoggedMachine, stay: Stay, sin
   )
     return;
   const taken = acknowledged.findLast(
-    ({ server, atUs }) => server === stay.server && !scene.history.hasForgotten(server, atUs),
+    ({ server, atUs }) => server === session.server && !scene.history.hasForgotten(server, atUs),
   )?.run;
   const earlier = acknowledged.at(-1)?.run;
   // A primary takes what it has lost back from its standby.
-  const last = acknowledged.findLast(({ server }) => server === stay.server)?.run;
-  const held = stay.server.config.peers === undefined ? [taken] : [taken ?? earlier, last];
+  const last = acknowledged.findLast(({ server }) => server === session.server)?.run;
+  const held = session.server.config.peers === undefined ? [taken] : [taken ?? earlier, last];
   // The agent counts it as a change of that very run if it has taken a version back.
   const isQuiet = ({ counts, startedMs }: typeof real): boolean => counts.changed === 0 || startedMs === real.startedMs;
   const isTrue = (shown: typeof taken): boolean =>
@@ -44,14 +47,14 @@ function judgeState({ scene }: Evidence, machine: LoggedMachine, stay: Stay, sin
     (shown?.fingerprint === real.fingerprint && statusBy(shown) === statusBy(real) && isQuiet(shown));
   if (held.some(isTrue)) return;
   // The bolt may have stored a run of the former bolt, and died before it said so.
-  const stored = stay.server.disk.saved().health.find(({ envoy }) => envoy === machine.agent.id)?.health;
+  const stored = session.server.disk.saved().health.find(({ envoy }) => envoy === machine.agent.id)?.health;
   if (!isTrue(earlier) || stored?.lastRunMs !== earlier?.startedMs)
-    scene.fail("P4", stay.server, `has another state of ${stay.hostname} than its last run left`);
+    scene.fail("P4", session.server, `has another state of ${session.hostname} than its last run left`);
 }
 
-function judgeChanges({ scene, calm }: Evidence, machine: LoggedMachine, stay: Stay, untilUs: number): void {
+function judgeChanges({ scene, calm }: Evidence, machine: LoggedMachine, session: Session, untilUs: number): void {
   const { made, acknowledged } = machine;
-  if (machine.enrolledUs > (machine.stays[0]?.fromUs ?? 0)) return;
+  if (machine.enrolledUs > (machine.sessions[0]?.fromUs ?? 0)) return;
   const reported = new Set(acknowledged.map(({ run }) => run.startedMs));
   for (const [at, run] of made.entries()) {
     const fromUs = startUsOf(machine, run);
@@ -65,6 +68,6 @@ function judgeChanges({ scene, calm }: Evidence, machine: LoggedMachine, stay: S
     const nextUs = acknowledged.find((one) => one.run.startedMs > run.startedMs)?.atUs ?? Infinity;
     const isDropped = pushedOut !== undefined && startUsOf(machine, pushedOut) < nextUs;
     if (!wasCutShort && !isDropped && !calm.had(/agent-old-image/u, { fromUs, toUs: Infinity }))
-      scene.fail("P4", stay.server, `never heard of a run that changed ${stay.hostname}, or had another result`);
+      scene.fail("P4", session.server, `never heard of a run that changed ${session.hostname}, or had another result`);
   }
 }

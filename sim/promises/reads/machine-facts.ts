@@ -1,12 +1,12 @@
 /**
- * P4 for the facts of machines, from docs/policy/facts.md. No bolt shows facts that a machine never had. Once a machine
- * has checked in often enough with the same facts, and the bolts have had a calm moment, every bolt knows them. From then
- * on crashes, restarts and partitions change nothing about that.
+ * Checks the facts of machines (P4; docs/policy/facts.md). No bolt shows facts that a machine never had. Once a machine
+ * has checked in often enough with the same facts, and the bolts have had a calm moment, every bolt knows them. From
+ * then on crashes, restarts and partitions change nothing about that.
  */
 import type { EnvoyReport } from "../../../src/core/protocol/envoys.ts";
 import { factNames, factsFrom, type Facts } from "../../../src/core/policy/facts.ts";
 import type { Scene } from "../judge.ts";
-import type { FactsPeriod, LoggedMachine, Stay } from "./machine-log.ts";
+import type { FactsPeriod, LoggedMachine, Session } from "./machine-log.ts";
 import type { Span, Calm } from "../../world/calm.ts";
 import { earlierReleaseOf } from "../../scenario/releases.ts";
 import { isHostFact } from "../../../src/core/fleet-model/packed-facts.ts";
@@ -19,14 +19,14 @@ const lossy =
 export function sureFacts(
   { calm, scene }: { readonly calm: Calm; readonly scene: Scene },
   { periods }: LoggedMachine,
-  stay: Stay,
+  session: Session,
   span: Span,
 ): Facts | undefined {
   const last = periods.findLast(({ fromUs }) => fromUs <= span.toUs);
-  if (last?.stay !== stay || last.isEarlier) return undefined;
+  if (last?.session !== session || last.isEarlier) return undefined;
   const spreadUs = 6 * calm.heartbeatUs;
   const isSettled = (period: FactsPeriod): boolean =>
-    period.stay === stay && period.facts === last.facts && period.settledUs + spreadUs < span.fromUs;
+    period.session === session && period.facts === last.facts && period.settledUs + spreadUs < span.fromUs;
   const isKept = ({ settledUs }: FactsPeriod): boolean => {
     const since = { fromUs: settledUs, toUs: span.toUs };
     const isUnharmed =
@@ -36,7 +36,7 @@ export function sureFacts(
   const isTold =
     isSettled(last) &&
     calm.holds({ fromUs: span.fromUs - spreadUs, toUs: span.toUs }, "members") &&
-    last.epoch === stay.epoch;
+    last.epoch === session.epoch;
   return isTold || periods.some((period) => isSettled(period) && isKept(period)) ? last.facts : undefined;
 }
 

@@ -16,7 +16,7 @@ import type { SimProcess } from "../../world/process.ts";
 import { overlaps, type Span } from "../../world/calm.ts";
 
 /** The time from the first to the last check-in that one server served under one placement, with one disk. */
-export interface Stay {
+export interface Session {
   readonly server: SimProcess;
   readonly placement: Placement;
   readonly hostname: string;
@@ -44,10 +44,10 @@ export interface Acknowledged {
   readonly isSynced: boolean;
 }
 
-/** The check-ins that one process of a bolt has served in one stay while the facts of the machine were the same. */
+/** The check-ins that one process of a bolt has served in one session while the facts of the machine were the same. */
 export interface FactsPeriod {
   readonly facts: Facts;
-  readonly stay: Stay;
+  readonly session: Session;
   readonly epoch: number;
   readonly fromUs: number;
   /** Agent or bolt is of a release without facts. */
@@ -64,7 +64,7 @@ export interface LoggedMachine {
   /** When a bolt first answered it. */
   readonly knownUs: number;
   readonly hostnames: Set<string>;
-  readonly stays: Stay[];
+  readonly sessions: Session[];
   /** The bolts that were asked to take it over, each with the last time. */
   readonly offeredTo: Map<BoltId, number>;
   readonly made: AppliedRun[];
@@ -152,7 +152,7 @@ export class MachineLog {
       agent,
       knownUs,
       hostnames,
-      stays: [],
+      sessions: [],
       offeredTo: new Map<BoltId, number>(),
       made: [],
       delivered: new Map<string, Run>(),
@@ -200,17 +200,22 @@ export function mayHaveStopped({ agent, restarts, life, seenUs }: LoggedMachine,
  * The first check-in of a period may have left before the change, or be the one in which the bolt asks; the second has
  * the facts. After four changes a bolt takes one in three intervals.
  */
-function noteFacts({ periods, stays }: LoggedMachine, agent: SimEnvoy, server: SimProcess, nowUs: number): void {
-  const stay = stays.at(-1);
-  if (stay === undefined) return;
+function noteFacts({ periods, sessions }: LoggedMachine, agent: SimEnvoy, server: SimProcess, nowUs: number): void {
+  const session = sessions.at(-1);
+  if (session === undefined) return;
   const facts = agent.facts();
   const isEarlier = agent.build.isOldest || server.build.isOldest;
   let period = periods.at(-1);
-  if (period?.facts !== facts || period.stay !== stay || period.epoch !== stay.epoch || period.isEarlier !== isEarlier)
+  if (
+    period?.facts !== facts ||
+    period.session !== session ||
+    period.epoch !== session.epoch ||
+    period.isEarlier !== isEarlier
+  )
     periods.push(
-      (period = { facts, stay, epoch: stay.epoch, fromUs: nowUs, isEarlier, settledUs: Infinity, checkIns: 0 }),
+      (period = { facts, session, epoch: session.epoch, fromUs: nowUs, isEarlier, settledUs: Infinity, checkIns: 0 }),
     );
-  const mayWait = periods.length > 4 && nowUs <= period.fromUs + 3 * stay.longestUs;
+  const mayWait = periods.length > 4 && nowUs <= period.fromUs + 3 * session.longestUs;
   if (!mayWait && ++period.checkIns === 2) period.settledUs = nowUs;
 }
 
@@ -222,23 +227,23 @@ function runsInCopy(standby: SimProcess, primary: SimProcess, envoy: EnvoyId): n
 }
 
 function noteServed(
-  { agent, stays, hostnames }: LoggedMachine,
+  { agent, sessions, hostnames }: LoggedMachine,
   server: SimProcess,
   { held: placement, hostname }: { readonly held: Placement; readonly hostname: string },
   intervalUs: number,
   nowUs: number,
 ): void {
-  const stay = stays.at(-1);
+  const session = sessions.at(-1);
   const epoch = server.epoch();
   const { restores } = server.disk;
   if (
-    stay?.server !== server ||
-    stay.restores !== restores ||
-    agent.departures.hasAnySince(stay.toUs, server.id) ||
-    !isSamePlacement(stay.placement, placement)
+    session?.server !== server ||
+    session.restores !== restores ||
+    agent.departures.hasAnySince(session.toUs, server.id) ||
+    !isSamePlacement(session.placement, placement)
   ) {
     hostnames.add(hostname);
-    stays.push({
+    sessions.push({
       server,
       placement,
       hostname,
@@ -249,20 +254,20 @@ function noteServed(
       intervalUs,
       longestUs: intervalUs,
       silences: [],
-      copiedMs: stay === undefined ? [] : runsInCopy(server, stay.server, agent.id),
+      copiedMs: session === undefined ? [] : runsInCopy(server, session.server, agent.id),
     });
     return;
   }
-  if (stay.epoch !== epoch || nowUs - stay.toUs > 2 * stay.intervalUs)
-    stay.silences.push({ fromUs: stay.toUs, toUs: nowUs });
-  else stay.longestUs = Math.max(stay.longestUs, intervalUs, nowUs - stay.toUs);
-  stay.toUs = nowUs;
-  stay.epoch = epoch;
-  stay.intervalUs = intervalUs;
+  if (session.epoch !== epoch || nowUs - session.toUs > 2 * session.intervalUs)
+    session.silences.push({ fromUs: session.toUs, toUs: nowUs });
+  else session.longestUs = Math.max(session.longestUs, intervalUs, nowUs - session.toUs);
+  session.toUs = nowUs;
+  session.epoch = epoch;
+  session.intervalUs = intervalUs;
 }
 
 /** The bolts that have served the machine, or were asked to. */
-export function boltsOf({ agent, stays, offeredTo }: LoggedMachine): { readonly id: BoltId }[] {
-  const ids = [...stays.map(({ server }) => server.id), ...offeredTo.keys(), agent.placement()?.owner];
+export function boltsOf({ agent, sessions, offeredTo }: LoggedMachine): { readonly id: BoltId }[] {
+  const ids = [...sessions.map(({ server }) => server.id), ...offeredTo.keys(), agent.placement()?.owner];
   return ids.flatMap((id) => (id === undefined ? [] : { id }));
 }

@@ -1,44 +1,47 @@
-/** P4 for runs that move: which of them a machine's new bolt must have, and when an answer may say that some are missing. */
+/**
+ * Checks runs that move (P4): which of them a machine's new bolt must have, and when an answer may say that some are
+ * missing.
+ */
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import { epochMs } from "../../world/clock.ts";
 import type { Evidence } from "./fleet-truth.ts";
-import type { Acknowledged, LoggedMachine, Stay } from "./machine-log.ts";
+import type { Acknowledged, LoggedMachine, Session } from "./machine-log.ts";
 import type { ReadingOf } from "./readings.ts";
 import type { Sourced } from "./sources.ts";
 
 /** The time that a bolt has to fetch the runs of a machine that has arrived. */
 const fetchUs = 20_000_000;
 
-/** Whether nothing kept the runs from following the machine out of this stay, well before that moment. */
-function wasHandedOver({ scene, calm }: Evidence, machine: LoggedMachine, stay: Stay, beforeUs: number): boolean {
-  const next = machine.stays[machine.stays.indexOf(stay) + 1];
+/** Whether nothing kept the runs from following the machine out of this session, well before that moment. */
+function wasHandedOver({ scene, calm }: Evidence, machine: LoggedMachine, session: Session, beforeUs: number): boolean {
+  const next = machine.sessions[machine.sessions.indexOf(session) + 1];
   if (next === undefined || next.fromUs + fetchUs > beforeUs) return false;
-  const span = { fromUs: stay.toUs, toUs: next.fromUs + fetchUs };
+  const span = { fromUs: session.toUs, toUs: next.fromUs + fetchUs };
   const wasParted = scene.history.requests.some(
     ({ request, sentUs }) =>
-      /^(?:remove|leave|join)$/u.test(request.type) && stay.fromUs <= sentUs && sentUs <= span.toUs,
+      /^(?:remove|leave|join)$/u.test(request.type) && session.fromUs <= sentUs && sentUs <= span.toUs,
   );
-  const isMove = next.placement.fence === stay.placement.fence && machine.enrolledUs <= stay.fromUs;
+  const isMove = next.placement.fence === session.placement.fence && machine.enrolledUs <= session.fromUs;
   return isMove && !wasParted && calm.latencyUs < 500_000 && calm.isClear(span, "servers");
 }
 
-/** Whether the standby that adopted the machine out of this stay had the run in its copy, and time to take it over. */
+/** Whether the standby that adopted the machine out of this session had the run in its copy, and time to take it over. */
 function wasAdopted(
   { scene, calm }: Evidence,
   machine: LoggedMachine,
-  stay: Stay,
+  session: Session,
   { run }: Acknowledged,
   beforeUs: number,
 ): boolean {
-  const next = machine.stays[machine.stays.indexOf(stay) + 1];
+  const next = machine.sessions[machine.sessions.indexOf(session) + 1];
   if (next === undefined || next.fromUs + fetchUs > beforeUs || !next.copiedMs.includes(run.startedMs)) return false;
   const { fence, generation } = next.placement;
-  const isAdoption = fence === stay.placement.fence + 1 && generation === 0 && machine.enrolledUs <= stay.fromUs;
+  const isAdoption = fence === session.placement.fence + 1 && generation === 0 && machine.enrolledUs <= session.fromUs;
   const span = { fromUs: next.fromUs, toUs: next.fromUs + fetchUs };
   return (
     isAdoption &&
     !scene.struck.excuses("copy", [next.server], { fromUs: 0, toUs: span.toUs }) &&
-    calm.isClear(span, "servers", ({ server }) => server !== stay.server.name)
+    calm.isClear(span, "servers", ({ server }) => server !== session.server.name)
   );
 }
 
@@ -46,8 +49,8 @@ function wasAdopted(
 export function cameAlong(evidence: Evidence, machine: LoggedMachine, taken: Acknowledged, reading: Sourced): boolean {
   const { scene } = evidence;
   const { answer, fromUs, toUs } = reading;
-  const { stays } = machine;
-  const keepers = stays.map(({ server }) => server);
+  const { sessions } = machine;
+  const keepers = sessions.map(({ server }) => server);
   const past = { fromUs: 0, toUs };
   if (
     scene.struck.excuses("agent image", [machine.agent], past) ||
@@ -55,13 +58,13 @@ export function cameAlong(evidence: Evidence, machine: LoggedMachine, taken: Ack
     scene.history.hasRewoundSince(taken.atUs, keepers, toUs)
   )
     return false;
-  const first = stays.findLastIndex((stay) => stay.fromUs <= taken.atUs);
+  const first = sessions.findLastIndex((session) => session.fromUs <= taken.atUs);
   if (first < 0) return false;
-  for (const [at, stay] of stays.entries()) {
+  for (const [at, session] of sessions.entries()) {
     if (at < first) continue;
-    if (!wasHandedOver(evidence, machine, stay, fromUs) && !wasAdopted(evidence, machine, stay, taken, fromUs))
+    if (!wasHandedOver(evidence, machine, session, fromUs) && !wasAdopted(evidence, machine, session, taken, fromUs))
       return false;
-    const keeper = stays[at + 1]?.server.id;
+    const keeper = sessions[at + 1]?.server.id;
     if (answer.bolts.some(({ bolt, source }) => bolt === keeper && source === "live")) return true;
   }
   return false;
@@ -72,7 +75,9 @@ function mayHaveKeptRuns(evidence: Evidence, bolt: BoltId, { fromUs, toUs }: Sou
   const { log, calm } = evidence;
   if (!log.hasAllMachines() || !calm.isClear({ fromUs: 0, toUs }, "running")) return true;
   return [...log.machines.values()].some((machine) =>
-    machine.stays.some((stay) => stay.server.id === bolt && !wasHandedOver(evidence, machine, stay, fromUs)),
+    machine.sessions.some(
+      (session) => session.server.id === bolt && !wasHandedOver(evidence, machine, session, fromUs),
+    ),
   );
 }
 

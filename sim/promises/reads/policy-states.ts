@@ -1,6 +1,7 @@
 /**
- * P4 for policy states. By the policy of the bolt that answers, a machine has "no policy" if no line matches it, is
- * "applied" if its last run had the catalog of its line, and is "pending" otherwise; during a rollout it may be "waiting" then.
+ * Checks policy states (P4). By the policy of the bolt that answers, a machine has "no policy" if no line matches it,
+ * is "applied" if its last run had the catalog of its line, and is "pending" otherwise; during a rollout it may be
+ * "waiting" then.
  */
 import type { PolicyState } from "../../../src/core/fleet-model/policy-state.ts";
 

@@ -1,7 +1,7 @@
 /**
- * P4 for what is known of agents. A bolt that answers itself knows a machine's agent and its last check-in. In calm
- * times a copy knows the agent too, the very moment since which a machine is offline, and roughly when any other was
- * seen. What a copy does not know it leaves out.
+ * Checks what is known of agents (P4). A bolt that answers itself knows a machine's agent and its last check-in. In
+ * calm times a copy knows the agent too, the very moment since which a machine is offline, and roughly when any other
+ * was seen. What a copy does not know it leaves out.
  */
 import { isSameSoftware, type Software } from "../../../src/core/fleet-model/agent.ts";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
@@ -40,18 +40,18 @@ export function judgePresence(
   const standing =
     isLive || (reading.areAllThere && calm.holds(span, "members")) ? whereaboutsOf(evidence, machine, span) : null;
   if (isLive && shown.isRough) fail("has asked the bolt, and knows only roughly when it saw");
-  if (standing?.reachability === undefined || standing.stay.server.id !== row.bolt) return;
+  if (standing?.reachability === undefined || standing.session.server.id !== row.bolt) return;
   if (shown.agent === undefined || shown.seenMs === null) return fail("knows nothing of the agent of");
   const { agent, seenMs } = shown;
   if (!softwareIn(machine, span).some((one) => isSameSoftware(one, agent))) fail("shows another agent for");
   // The bounds are read from the clock as it is now, which has to have gone evenly since the check-in that they concern.
-  const { stay } = standing;
+  const { session } = standing;
   const heardUs = Math.min(
-    stay.toUs,
-    stay.silences.findLast(({ fromUs }) => fromUs <= span.toUs)?.fromUs ?? span.fromUs,
+    session.toUs,
+    session.silences.findLast(({ fromUs }) => fromUs <= span.toUs)?.fromUs ?? span.fromUs,
   );
   const lately = { fromUs: heardUs - calm.settlingUs("fleet"), toUs: Infinity };
-  if (scene.struck.excuses("clock", [stay.server, reading.server], lately)) return;
+  if (scene.struck.excuses("clock", [session.server, reading.server], lately)) return;
   const { least, most } = seenBounds(standing, span, shown.isRough);
   if (seenMs < least - slackMs || seenMs > most + slackMs) fail("is wrong about the last check-in of");
   if (standing.reachability === "offline" && row.offlineSinceMs !== seenMs) fail("does not say since when it misses");
@@ -64,11 +64,11 @@ function softwareIn({ reported }: LoggedMachine, { fromUs, toUs }: Span): readon
 }
 
 function seenBounds(
-  { stay, reachability }: Whereabouts,
+  { session, reachability }: Whereabouts,
   span: Span,
   isRough: boolean,
 ): { least: number; most: number } {
-  const { server, intervalUs, longestUs, silences } = stay;
+  const { server, intervalUs, longestUs, silences } = session;
   const wallMs = (atUs: number): number => server.clock.wallMs(atUs);
   const silence = silences.find(({ fromUs, toUs }) => fromUs <= span.fromUs && span.toUs <= toUs);
   if (reachability === "offline" && silence !== undefined)

@@ -1,4 +1,6 @@
-/** P5 for the input of lists: a cursor is valid at any bolt for its own order alone, and an offset stands alone. */
+/**
+ * Checks the input of lists (P5): a cursor is valid at any bolt for its own order alone, and an offset stands alone.
+ */
 import type { Evidence } from "./fleet-truth.ts";
 import { judgesInCalm, type Reading } from "./readings.ts";
 

@@ -1,5 +1,5 @@
 /**
- * P4 and P5 for machines that were removed, and for those that have their hostnames since. If the bolt of a removed
+ * Checks machines that were removed, and those that have their hostnames since (P4, P5). If the bolt of a removed
  * machine was dead, the copies of its fleet still have the machine, and only the bolt that took the order knows better.
  */
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
@@ -18,7 +18,7 @@ function removersOf({ scene, log }: Evidence, envoy: EnvoyId, { fromUs, toUs }: 
     sentUs <= toUs && /^(?:return|remove|leave)$/u.test(request.type);
   return requests.flatMap(({ to, answer, sentUs, answeredUs }) => {
     if (answer?.type !== "taken-out" || answer.dryRun || answer.envoy !== envoy || machine === undefined) return [];
-    const isBack = machine.enrolledUs > sentUs || machine.stays.some((stay) => stay.toUs > sentUs);
+    const isBack = machine.enrolledUs > sentUs || machine.sessions.some((session) => session.toUs > sentUs);
     const isDead = requests.some(({ to: asked, request, answer: given, answeredUs: atUs }) => {
       const isTakeover = request.type === "takeover" && !request.dryRun && request.bolt === answer.bolt;
       return isTakeover && asked === to && given?.type === "fenced" && (atUs ?? Infinity) < sentUs;
@@ -45,8 +45,8 @@ export function heirAmong(
     (areCopiesTrue && wasTakenOut(evidence, machine, lately.fromUs) && !mayLinger(evidence, machine, reading));
   const [heir, ...others] = holders.filter((machine) => !isGone(machine));
   if (heir === undefined || others.length > 0) return undefined;
-  if (whereaboutsOf(evidence, heir, reading)?.stay.server === reading.server) return heir;
-  const bolt = areCopiesTrue ? whereaboutsOf(evidence, heir, lately)?.stay.server.id : undefined;
+  if (whereaboutsOf(evidence, heir, reading)?.session.server === reading.server) return heir;
+  const bolt = areCopiesTrue ? whereaboutsOf(evidence, heir, lately)?.session.server.id : undefined;
   return bolt !== undefined && reading.members.includes(bolt) ? heir : undefined;
 }
 

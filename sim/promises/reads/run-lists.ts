@@ -1,4 +1,7 @@
-/** P4 for runs: lists and single runs have each acknowledged run once and as it was, also after its machine has moved. */
+/**
+ * Checks runs (P4): lists and single runs have each acknowledged run once and as it was, also after its machine has
+ * moved.
+ */
 import { isSamePlacement } from "../../../src/core/fleet-model/placement.ts";
 import type { AppliedRun, Run } from "../../../src/core/fleet-model/run.ts";
 import { compareText } from "../../../src/core/kernel/collections.ts";
@@ -171,7 +174,7 @@ function mayLookOlder({ scene, log }: Evidence, { server, atUs }: Acknowledged, 
   const aheadUs = jumps.reduce((sum, { by }) => sum + Math.max(0, by), Math.max(0, offsetUs));
   if (behindUs + aheadUs < byUs) return false;
   const mayHaveReported = ({ id }: SimEnvoy): boolean =>
-    log.machines.get(id)?.stays.some((stay) => stay.server === server && stay.fromUs <= toUs) ?? true;
+    log.machines.get(id)?.sessions.some((session) => session.server === server && session.fromUs <= toUs) ?? true;
   return scene.world.envoys.some((one) => behindUs + 1_000 * one.aheadMs >= byUs && mayHaveReported(one));
 }
 
@@ -275,7 +278,7 @@ function judgeReport(
   if (!machine.made.some((run) => isSameRun(run, report, hasOutcomes, machine.agent.machine.hasUndone)))
     fail("otherwise than it was");
   // The target of a hand-over fetches the runs of a machine also if that never arrives.
-  if (!machine.stays.some((stay) => stay.server.id === report.bolt) && !machine.offeredTo.has(report.bolt))
+  if (!machine.sessions.some((session) => session.server.id === report.bolt) && !machine.offeredTo.has(report.bolt))
     fail("at a bolt that never served it");
 }
 

@@ -1,7 +1,7 @@
 /**
- * P5 for machines that no bolt serves (QU-120). At rest a list has those that enrolled and never checked in, and says
- * when they and the moving ones were last heard. Counts, the numbers on pages and in metrics, the seats of a license,
- * and the preview and waves of a publish are its rows.
+ * Checks machines that no bolt serves (P5; QU-120). At rest a list has those that enrolled and never checked in, and
+ * says when they and the moving ones were last heard. Counts, the numbers on pages and in metrics, the seats of a
+ * license, and the preview and waves of a publish are its rows.
  */
 import { listedByBolt } from "../../../src/adapters/status/unserved-json.ts";
 import { isEnrolling } from "../../../src/core/fleet-model/record.ts";
@@ -35,7 +35,7 @@ export function judgeSameMachines(evidence: Evidence, audit: Audit): void {
     if (scene.struck.excuses("agent image", world.envoys)) continue;
     const changedUs = world.loop.nowUs - restUs;
     const machines = [...evidence.log.machines.values()];
-    if (machines.some(({ enrolledUs, stays }) => Math.max(enrolledUs, stays.at(-1)?.fromUs ?? 0) >= changedUs))
+    if (machines.some(({ enrolledUs, sessions }) => Math.max(enrolledUs, sessions.at(-1)?.fromUs ?? 0) >= changedUs))
       continue;
     judgeSums(evidence, server, answer.envoys);
     judgeAnswers(evidence, audit, server, answer.envoys);
@@ -91,7 +91,7 @@ function judgeEnrolled(evidence: Evidence, server: SimProcess, rows: readonly En
 
 function judgeLastSeen({ scene, log, calm }: Evidence, server: SimProcess, row: EnvoyReport): void {
   const machine = log.machines.get(row.envoy);
-  if (machine === undefined || row.unserved !== undefined || (row.moving === undefined && machine.stays.length > 0))
+  if (machine === undefined || row.unserved !== undefined || (row.moving === undefined && machine.sessions.length > 0))
     return;
   const { processes, loop } = scene.world;
   const areAllThere = processes.every((one) => one.genesis() === null || one.outline()?.phase === "member");
@@ -101,10 +101,11 @@ function judgeLastSeen({ scene, log, calm }: Evidence, server: SimProcess, row: 
     scene.struck.excuses("clock", [server, { id: row.bolt }, ...boltsOf(machine)])
   )
     return;
-  const heardUs = Math.max(machine.enrolledUs, machine.stays.at(-1)?.toUs ?? 0);
+  const heardUs = Math.max(machine.enrolledUs, machine.sessions.at(-1)?.toUs ?? 0);
   const isExact = calm.isClear({ fromUs: machine.knownUs, toUs: loop.nowUs }, "servers");
   const clocksAt = (atUs: number): number[] => processes.map(({ clock }) => clock.wallMs(Math.max(0, atUs)));
-  const least = Math.min(...clocksAt(isExact && machine.stays.length > 0 ? heardUs : heardUs - unstoredUs)) - slackMs;
+  const least =
+    Math.min(...clocksAt(isExact && machine.sessions.length > 0 ? heardUs : heardUs - unstoredUs)) - slackMs;
   const most = Math.max(...clocksAt(isExact ? machine.seenUs : loop.nowUs)) + slackMs;
   const shown = row.offlineSinceMs ?? null;
   if (shown === null ? isExact : shown < least || shown > most)

@@ -1,4 +1,4 @@
-/** P9 for searches: the entries about one machine or one bolt are those of the whole log that concern it. */
+/** Checks searches (P9): the entries about one machine or one bolt are those of the whole log that concern it. */
 import type { Hostname } from "../../../src/core/pattern/hostname.ts";
 import type { EntryReport, JournalListRequest } from "../../../src/core/protocol/journal.ts";
 import type { SimProcess } from "../../world/process.ts";

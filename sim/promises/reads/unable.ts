@@ -1,4 +1,4 @@
-/** P4 for the warning of a publish that machines cannot do what it asks, from docs/reference/systems.md. */
+/** Checks the warning of a publish that machines cannot do what it asks (P4; docs/reference/systems.md). */
 import { Malformed } from "../../../src/core/kernel/bytes.ts";
 import { decodePolicy } from "../../../src/core/policy/codec.ts";
 import { resourcesFor } from "../policy/catalog-twin.ts";
@@ -22,11 +22,11 @@ export function judgeUnable(evidence: Evidence): void {
     const policy = decodePolicy(request.policy);
     if (policy instanceof Malformed) continue;
     const failing = [...log.machines.values()].flatMap((machine) => {
-      const stay = whereaboutsOf(evidence, machine, span)?.stay;
-      if (stay === undefined || stay.server.status()?.genesis !== to.status()?.genesis) return [];
-      if (sureFacts(evidence, machine, stay, span)?.family !== "alpine") return [];
-      const sure = resourcesFor(policy, stay.hostname)?.filter(({ when }) => when === undefined) ?? [];
-      return sure.some(({ kind }) => kind === "package" || kind === "service") ? stay.hostname : [];
+      const session = whereaboutsOf(evidence, machine, span)?.session;
+      if (session === undefined || session.server.status()?.genesis !== to.status()?.genesis) return [];
+      if (sureFacts(evidence, machine, session, span)?.family !== "alpine") return [];
+      const sure = resourcesFor(policy, session.hostname)?.filter(({ when }) => when === undefined) ?? [];
+      return sure.some(({ kind }) => kind === "package" || kind === "service") ? session.hostname : [];
     });
     if (unable.reduce((sum, { count }) => sum + count, 0) < new Set(failing).size)
       scene.fail("P4", to, "asks of a machine at a publish what it cannot do, and does not warn");

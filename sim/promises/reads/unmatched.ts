@@ -1,4 +1,4 @@
-/** P4 for the warnings of a publish, an enrollment and a rename that a machine has no line in the policy. */
+/** Checks the warnings of a publish, an enrollment and a rename that a machine has no line in the policy (P4). */
 import type { AgentReply } from "../../../src/core/fleet-model/agent.ts";
 import { Malformed } from "../../../src/core/kernel/bytes.ts";
 import { decodePolicy } from "../../../src/core/policy/codec.ts";
@@ -35,9 +35,9 @@ export function judgeUnmatched(evidence: Evidence): void {
       continue;
     const genesis = to.status()?.genesis;
     const unmatched = [...log.machines.values()].flatMap((machine) => {
-      const stay = whereaboutsOf(evidence, machine, span)?.stay;
-      const isOurs = stay !== undefined && stay.server.status()?.genesis === genesis;
-      return isOurs && resourcesFor(policy, stay.hostname) === null ? stay.hostname : [];
+      const session = whereaboutsOf(evidence, machine, span)?.session;
+      const isOurs = session !== undefined && session.server.status()?.genesis === genesis;
+      return isOurs && resourcesFor(policy, session.hostname) === null ? session.hostname : [];
     });
     if (count < new Set(unmatched).size)
       scene.fail("P4", to, "leaves a machine without a line at a publish, and does not warn");

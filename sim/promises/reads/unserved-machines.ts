@@ -1,5 +1,5 @@
 /**
- * P5, P6 and P10 for the machines of a bolt that is dead, was removed or has left. When all is at rest, each one that
+ * Checks the machines of a bolt that is dead, was removed or has left (P5, P6, P10). When all is at rest, each one that
  * has not gone elsewhere is in the list of every bolt with the word for that, and is expected. The check `unserved`
  * warns exactly while there are such machines, and no other key has got one of their hostnames.
  */
@@ -12,7 +12,7 @@ import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf } from "../history.ts";
 import type { Audit } from "../judge.ts";
 import { takeOutsOf, type Evidence } from "./fleet-truth.ts";
-import { boltsOf, type LoggedMachine, type Stay } from "./machine-log.ts";
+import { boltsOf, type LoggedMachine, type Session } from "./machine-log.ts";
 import type { Span } from "../../world/calm.ts";
 import { usualForgetAfter } from "../../../src/core/protocol/ephemeral.ts";
 
@@ -24,7 +24,7 @@ const spreadHeartbeats = 4;
 /** A machine whose agent has the placement at which a bolt that is now gone has last served it. */
 interface Left {
   readonly machine: LoggedMachine;
-  readonly stay: Stay;
+  readonly session: Session;
   readonly words: readonly string[];
   /** The running members that have to know of it from their own disks. */
   readonly observers: readonly SimProcess[];
@@ -75,33 +75,33 @@ function leftBehind(
   peers: readonly SimProcess[],
 ): Left | null {
   const { scene } = evidence;
-  const stay = machine.stays.at(-1);
+  const session = machine.sessions.at(-1);
   const held = machine.agent.saved?.receipt.message;
-  if (stay === undefined || held === undefined || !isSamePlacement(held.placement, stay.placement)) return null;
+  if (session === undefined || held === undefined || !isSamePlacement(held.placement, session.placement)) return null;
   const isOdd =
     machine.isCloned ||
     machine.hostnames.size > 1 ||
     scene.struck.excuses("agent image", [machine.agent]) ||
     scene.struck.excuses("twin", [{ id: status.self ?? "" }, ...boltsOf(machine)]);
-  if (isOdd || held.genesis !== status.genesis || machine.enrolledUs > stay.fromUs) return null;
+  if (isOdd || held.genesis !== status.genesis || machine.enrolledUs > session.fromUs) return null;
   if (takeOutsOf(evidence, machine, { fromUs: 0, toUs: Infinity }).length > 0) return null;
-  const bolt = status.bolts.find(({ id }) => id === stay.server.id);
+  const bolt = status.bolts.find(({ id }) => id === session.server.id);
   const hasDeparted = scene.history.requests.some(
     ({ to, request, answer }) =>
       !isDryRun(request) &&
-      ((answer?.type === "removed" && answer.target === stay.server.id) ||
-        (answer?.type === "left" && to === stay.server)),
+      ((answer?.type === "removed" && answer.target === session.server.id) ||
+        (answer?.type === "left" && to === session.server)),
   );
   const isDead = bolt?.marks.includes("fenced") === true && bolt.linkUp === false;
   if (bolt === undefined ? !hasDeparted : !isDead) return null;
   const words = isDead ? ["dead"] : ["removed", "left"];
-  return { machine, stay, words, observers: peers.filter((one) => isObserver(evidence, one, stay)) };
+  return { machine, session, words, observers: peers.filter((one) => isObserver(evidence, one, session)) };
 }
 
 /** Whether a server has surely stored the machine: by its bolt's heartbeats, or in a copy that had to be whole. */
-function isObserver({ scene: { history, struck }, calm }: Evidence, server: SimProcess, stay: Stay): boolean {
+function isObserver({ scene: { history, struck }, calm }: Evidence, server: SimProcess, session: Session): boolean {
   const hasLost = (one: SimProcess): boolean => history.hasRewoundSince(0, [one]);
-  if (hasLost(server) || hasLost(stay.server) || calm.latencyUs > 500_000) return false;
+  if (hasLost(server) || hasLost(session.server) || calm.latencyUs > 500_000) return false;
   const joinedUs = (one: SimProcess): number =>
     history.requests.findLast(({ to, request, answer }) => {
       return to === one && !isDryRun(request) && (answer?.type === "joined" || answer?.type === "founded");
@@ -112,39 +112,39 @@ function isObserver({ scene: { history, struck }, calm }: Evidence, server: SimP
       const isChange = /^(?:remove|leave|reconfigure)/u.test(sent.request.type) && outcomeOf(sent) !== "refused";
       return !isChange || sent.sentUs > span.toUs;
     });
-  const fromUs = Math.max(stay.fromUs, joinedUs(server), joinedUs(stay.server));
+  const fromUs = Math.max(session.fromUs, joinedUs(server), joinedUs(session.server));
   if (isUndisturbed({ fromUs, toUs: fromUs + spreadHeartbeats * calm.heartbeatUs }) && fromUs < Infinity) return true;
   const isPromoted = history.requests.some(({ to, request, answer }) => {
     const isWithCopy = request.type === "promote" && !request.withoutCopy && !request.dryRun;
-    return isWithCopy && to === server && answer?.type === "promoted" && answer.target === stay.server.id;
+    return isWithCopy && to === server && answer?.type === "promoted" && answer.target === session.server.id;
   });
-  const isSynced = stay.server.config.peers?.sync === "one" && fromUs === stay.fromUs;
+  const isSynced = session.server.config.peers?.sync === "one" && fromUs === session.fromUs;
   return isPromoted && isSynced && isUndisturbed({ fromUs, toUs: fromUs }) && !struck.excuses("copy", [server]);
 }
 
 function judgeLeft(
   { scene, log }: Evidence,
   server: SimProcess,
-  { machine, stay, words, observers }: Left,
+  { machine, session, words, observers }: Left,
   rows: readonly EnvoyReport[],
   expected: Expected,
 ): void {
-  const { hostname } = stay;
+  const { hostname } = session;
   const row = rows.find(({ envoy }) => envoy === machine.agent.id);
   const isExpected = expected.envoys.some(({ envoy }) => envoy === machine.agent.id);
   if (row === undefined && !isExpected) {
-    const mayHaveExpired = scene.world.loop.nowUs - stay.toUs > (server.config.forgetAfterUs ?? usualForgetAfter);
+    const mayHaveExpired = scene.world.loop.nowUs - session.toUs > (server.config.forgetAfterUs ?? usualForgetAfter);
     if (machine.agent.isEphemeral && (mayHaveExpired || machine.agent.mayBeForgotten())) return;
     if (observers.length === 0) scene.excuse("machine-in-no-copy", [machine.agent]);
     else scene.fail("P5", server, `has lost sight of ${hostname}, which nobody has removed`);
   }
-  if (row?.bolt === stay.server.id && !words.includes(row.unserved ?? ""))
+  if (row?.bolt === session.server.id && !words.includes(row.unserved ?? ""))
     scene.fail("P5", server, `lists ${hostname} at a bolt that is gone as ${row.unserved ?? "served"}`);
-  if (row?.bolt === stay.server.id && !isExpected && !expected.more)
+  if (row?.bolt === session.server.id && !isExpected && !expected.more)
     scene.fail("P5", server, `does not expect ${hostname}, which nobody serves`);
   for (const other of log.machines.values()) {
-    const [first] = other.stays;
-    const isLater = other.knownUs > stay.toUs + spreadHeartbeats * stay.server.config.tier1Us;
+    const [first] = other.sessions;
+    const isLater = other.knownUs > session.toUs + spreadHeartbeats * session.server.config.tier1Us;
     if (other !== machine && first?.hostname === hostname && isLater && observers.includes(first.server))
       scene.fail("P6", first.server, `gives ${hostname} to a second key while nobody serves the first`, "hostnames");
   }

@@ -1,4 +1,4 @@
-/** P11 for lists: the servers and machines that a settled run has left, which every list has to equal. */
+/** The servers and machines that a settled run has left, which every list has to equal (P11). */
 import type { EnvoyReport } from "../../../src/core/protocol/envoys.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";

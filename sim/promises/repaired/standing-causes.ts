@@ -1,7 +1,7 @@
 /**
- * P11 for checks: after the repairs every check is ok, unless its cause still stands. The causes are read from the
- * simulated servers and machines, and have to concern the bolts or machines that the warning is about. A check that is
- * not named here has none.
+ * Checks the warnings of `doctor` (P11): after the repairs every check is ok, unless its cause still stands. The causes
+ * are read from the simulated servers and machines, and have to concern the bolts or machines that the warning is
+ * about. A check that is not named here has none.
  */
 import { problemsOf, type Finding } from "../../../src/adapters/status/finding.ts";
 import { segmentsOf } from "../../scenario/segments.ts";

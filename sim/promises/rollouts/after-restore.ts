@@ -1,28 +1,29 @@
 /**
- * R1: a bolt that was told of its restore, or can tell that it has lost writes, has forgotten which machines it gave an
- * unfinished version. So it gives that version to no further machine, and halts the rollout once it has caught up.
+ * Checks that a bolt that was told of its restore, or can tell that it has lost writes, has forgotten which machines it
+ * gave an unfinished version (R1). So it gives that version to no further machine, and halts the rollout once it has
+ * caught up.
  */
 import { isRestoreHalt } from "../../../src/core/protocol/restore.ts";
 import type { Rewind } from "../history.ts";
 import type { Scene } from "../judge.ts";
-import type { Surroundings } from "../trouble/surroundings.ts";
+import type { Environment } from "../trouble/environment.ts";
 import { listedMax, type Rollout } from "./rollout.ts";
-import type { RolloutJudge, Sight } from "./rollouts.ts";
+import type { RolloutJudge, RolloutView } from "./rollouts.ts";
 import type { Write } from "../../../src/core/protocol/durable.ts";
 
-export function afterRestoreJudge(scene: Scene, around: Surroundings): RolloutJudge {
+export function afterRestoreJudge(scene: Scene, environment: Environment): RolloutJudge {
   const { history, world } = scene;
   /** When each server first showed each rollout, by the index of the server. */
   const firstSeenUs = new Map<Rollout, number[]>();
 
-  function restoreOf({ server, brief }: Sight): Rewind | undefined {
+  function restoreOf({ server, brief }: RolloutView): Rewind | undefined {
     const rewind = history.rewinds.findLast((one) => one.server === server);
     const canTell = rewind?.isTold === true || rewind?.signEpoch === server.epoch();
     return brief !== undefined && canTell && !world.hasTwin(server.id) ? rewind : undefined;
   }
 
   /** It cannot miss a rollout that is in its backup, or that each of its peers had. */
-  function owesHalt({ server, rollout }: Sight, { toUs, atUs, hasCaughtUp, isTold }: Rewind): boolean {
+  function owesHalt({ server, rollout }: RolloutView, { toUs, atUs, hasCaughtUp, isTold }: Rewind): boolean {
     const seenUs = firstSeenUs.get(rollout) ?? [];
     const peers = world.processes.filter((one) => one !== server && one.outline()?.phase !== "unadmitted");
     const isKnown =
@@ -44,25 +45,25 @@ export function afterRestoreJudge(scene: Scene, around: Surroundings): RolloutJu
           : effects.some((one) => one.type === "store" && one.writes.some(isOwnRow));
       if (hasSign) rewind.signEpoch = server.epoch();
     },
-    onSight(sight) {
-      const { server, rollout, halts } = sight;
+    onView(view) {
+      const { server, rollout, halts } = view;
       const seenUs = firstSeenUs.get(rollout) ?? [];
       seenUs[server.index] ??= world.loop.nowUs;
       firstSeenUs.set(rollout, seenUs);
-      const rewind = restoreOf(sight);
-      if (rewind === undefined || rewind.isBehind === true || !owesHalt(sight, rewind)) return;
+      const rewind = restoreOf(view);
+      if (rewind === undefined || rewind.isBehind === true || !owesHalt(view, rewind)) return;
       const isServing = server.isServing();
-      const isDue = isServing && around.calm.holdsSince(around.nowUs, "members") && halts.length < listedMax;
+      const isDue = isServing && environment.calm.holdsSince(environment.nowUs, "members") && halts.length < listedMax;
       if (scene.judges("R1 a restored bolt halts", isDue) && !halts.some(({ report }) => isRestoreHalt(report)))
         scene.fail("R1", server, `was restored, and does not halt ${rollout.name}`);
     },
-    onGiven(sight, course) {
-      const { server, rollout } = sight;
-      const rewind = restoreOf(sight);
-      if (rewind === undefined || rollout.changes(course) !== true || course.isConfused || rollout.stintOf(course))
+    onGiven(view, machine) {
+      const { server, rollout } = view;
+      const rewind = restoreOf(view);
+      if (rewind === undefined || rollout.changes(machine) !== true || machine.isConfused || rollout.seriesOf(machine))
         return;
-      if (rewind.isBehind === true || owesHalt(sight, rewind))
-        scene.fail("R1", server, `was restored, and gives ${rollout.name} to ${course.hostname} without a resume`);
+      if (rewind.isBehind === true || owesHalt(view, rewind))
+        scene.fail("R1", server, `was restored, and gives ${rollout.name} to ${machine.hostname} without a resume`);
     },
   };
 }

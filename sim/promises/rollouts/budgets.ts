@@ -1,19 +1,19 @@
 /**
- * R1: a rollout pauses while more machines are suspect than its budgets take, and halts once more have failed than its
- * plan tolerates. Its bolts say so, name the machines, and give no further machine the version. Each bolt answers for its
- * own machines, also in a partition, and for those of the bolts that it hears.
+ * Checks that a rollout pauses while more machines are suspect than its budgets take, and halts once more have failed
+ * than its plan tolerates (R1). Its bolts say so, name the machines, and give no further machine the version. Each bolt
+ * answers for its own machines, also in a partition, and for those of the bolts that it hears.
  */
 import type { RolloutBrief } from "../../../src/core/protocol/rollouts.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import { keyOf } from "../policy/publications.ts";
-import type { Course, Courses } from "./courses.ts";
-import type { Dossier } from "./dossier.ts";
-import type { Dossiers } from "./dossiers.ts";
+import type { MachineHistory, MachineRecord } from "./courses.ts";
+import type { HarmBound } from "./harm-bound.ts";
+import type { HarmBounds } from "./harm-bounds.ts";
 import type { Losses } from "./losses.ts";
 import { budgetOf, stated, type Suspicion } from "./plan-twin.ts";
 import { bakeShare, listedMax, type Rollout } from "./rollout.ts";
-import type { RolloutJudge, Sight } from "./rollouts.ts";
+import type { RolloutJudge, RolloutView } from "./rollouts.ts";
 import { isHarmed } from "./waves.ts";
 
 /** A pause names so many machines. */
@@ -31,35 +31,35 @@ interface Duty {
 
 export class Budgets implements RolloutJudge {
   readonly #scene: Scene;
-  readonly #courses: Courses;
-  readonly #dossiers: Dossiers;
+  readonly #machines: MachineRecord;
+  readonly #harmBounds: HarmBounds;
   readonly #losses: Losses;
-  /** The duties of each bolt at its last sight, by their texts, and since when it has had each. */
+  /** The duties of each bolt at its last view, by their texts, and since when it has had each. */
   readonly #owed = new Map<SimProcess, ReadonlyMap<string, number>>();
-  /** The sights at which a bolt has had the time to stop, each with the reason. */
-  readonly #stopped = new WeakMap<Sight, Duty>();
+  /** The views at which a bolt has had the time to stop, each with the reason. */
+  readonly #stopped = new WeakMap<RolloutView, Duty>();
 
-  constructor(scene: Scene, courses: Courses, dossiers: Dossiers, losses: Losses) {
+  constructor(scene: Scene, machines: MachineRecord, harmBounds: HarmBounds, losses: Losses) {
     this.#losses = losses;
     this.#scene = scene;
-    this.#courses = courses;
-    this.#dossiers = dossiers;
+    this.#machines = machines;
+    this.#harmBounds = harmBounds;
   }
 
-  onSight(sight: Sight): void {
-    const { server, rollout, brief } = sight;
+  onView(view: RolloutView): void {
+    const { server, rollout, brief } = view;
     const before = this.#owed.get(server);
     this.#owed.delete(server);
     if (brief === undefined) return;
     const counted = this.#countedBy(server, rollout);
-    const why = this.#losses.whyPause(sight);
+    const why = this.#losses.whyPause(view);
     if (counted.length === 0 && why === null) return;
     const forLosses: Duty[] = why === null ? [] : [{ act: "pause", why, names: [], isForLosses: true }];
     const { nowUs } = this.#scene.world.loop;
     const owed = new Map<string, number>();
     this.#owed.set(server, owed);
-    for (const duty of [...this.#halts(sight, counted), ...this.#pauses(sight, counted), ...forLosses]) {
-      if (!this.#scene.judges(`R1 a rollout that has to ${duty.act} does`, this.#dossiers.isAble(server))) continue;
+    for (const duty of [...this.#halts(view, counted), ...this.#pauses(view, counted), ...forLosses]) {
+      if (!this.#scene.judges(`R1 a rollout that has to ${duty.act} does`, this.#harmBounds.isAble(server))) continue;
       // Further halts are written one at a time, with a rest between them, so each gives the next more time.
       const key = [
         keyOf(rollout.served),
@@ -71,18 +71,18 @@ export class Budgets implements RolloutJudge {
       const sinceUs = before?.get(key) ?? nowUs;
       owed.set(key, sinceUs);
       if (nowUs - sinceUs < this.#graceUs()) continue;
-      if (!this.#stopped.has(sight)) this.#stopped.set(sight, duty);
+      if (!this.#stopped.has(view)) this.#stopped.set(view, duty);
       const neglect = neglectOf(duty, brief);
       if (neglect !== null) this.#scene.fail("R1", server, `${neglect} ${rollout.name}, although ${duty.why}`);
     }
   }
 
-  onGiven(sight: Sight, course: Course): void {
-    const { server, rollout } = sight;
-    const { why, isForLosses = false } = this.#stopped.get(sight) ?? {};
-    if (isForLosses && (rollout.substitutes.has(course.hostname) || isHarmed(course))) return;
-    if (why !== undefined && rollout.changes(course) === true && !course.isConfused && !rollout.stintOf(course))
-      this.#scene.fail("R1", server, `gives ${rollout.name} to ${course.hostname}, although ${why}`);
+  onGiven(view: RolloutView, machine: MachineHistory): void {
+    const { server, rollout } = view;
+    const { why, isForLosses = false } = this.#stopped.get(view) ?? {};
+    if (isForLosses && (rollout.substitutes.has(machine.hostname) || isHarmed(machine))) return;
+    if (why !== undefined && rollout.changes(machine) === true && !machine.isConfused && !rollout.seriesOf(machine))
+      this.#scene.fail("R1", server, `gives ${rollout.name} to ${machine.hostname}, although ${why}`);
   }
 
   /** A bolt counts ten times in an interval. Its report waits for its turn, and the bolt that gets it has to count too. */
@@ -92,10 +92,10 @@ export class Budgets implements RolloutJudge {
   }
 
   /** The machines with any bad news that the server has to count. */
-  #countedBy(server: SimProcess, rollout: Rollout): Dossier[] {
-    return this.#dossiers.of(rollout).filter((one) => {
+  #countedBy(server: SimProcess, rollout: Rollout): HarmBound[] {
+    return this.#harmBounds.of(rollout).filter((one) => {
       if (!hasOffended(one) && !one.isSuspect() && one.silentForUs() <= 0) return false;
-      if (rollout.mayBeExcused(one.course) || rollout.mayBeHeld(one.course)) return false;
+      if (rollout.mayBeExcused(one.machine) || rollout.mayBeHeld(one.machine)) return false;
       return one.server === server || this.#heeds(server, one.server, rollout);
     });
   }
@@ -106,18 +106,18 @@ export class Budgets implements RolloutJudge {
     const marks = server.status()?.bolts.find(({ id }) => id === peer.id)?.marks;
     const isMember = marks?.every((mark) => mark !== "fenced" && mark !== "orphaned") === true;
     const takesPart = isMember && !!served && keyOf(served) === keyOf(rollout.served) && !rollout.mayBeSkipped(peer);
-    const isHeeded = takesPart && rollout.orders("rollout-resume").length === 0 && this.#dossiers.hears(server, peer);
+    const isHeeded = takesPart && rollout.orders("rollout-resume").length === 0 && this.#harmBounds.hears(server, peer);
     return this.#scene.judges("R1 a bolt counts the suspects of another", isHeeded);
   }
 
   /** Only a machine's own bolt halts for it. The judge of halts sees that the others follow. */
-  #halts({ server, rollout }: Sight, counted: readonly Dossier[]): Duty[] {
+  #halts({ server, rollout }: RolloutView, counted: readonly HarmBound[]): Duty[] {
     const troubled = counted.filter((one) => hasOffended(one) || (one.silentForUs() > 0 && one.lacksSilenceBudget()));
     const duties = troubled.flatMap((one): Duty[] => {
-      const { hostname } = one.course;
-      const wave = rollout.waveOf(one.course);
+      const { hostname } = one.machine;
+      const wave = rollout.waveOf(one.machine);
       const tolerated = wave === null ? rollout.toleratedInAll() : rollout.tolerated(wave);
-      const isOver = troubled.filter(({ course }) => rollout.waveOf(course) === wave).length > tolerated;
+      const isOver = troubled.filter(({ machine }) => rollout.waveOf(machine) === wave).length > tolerated;
       const why = `${hostname} ${one.offense ?? "is silent and has no budget"}`;
       return isOver && one.server === server ? [{ act: "halt", why, names: [hostname] }] : [];
     });
@@ -133,7 +133,7 @@ export class Budgets implements RolloutJudge {
     return duties;
   }
 
-  #pauses({ server, rollout }: Sight, counted: readonly Dossier[]): Duty[] {
+  #pauses({ server, rollout }: RolloutView, counted: readonly HarmBound[]): Duty[] {
     return (["failed", "silent"] as const).flatMap((suspicion): Duty[] => {
       const suspects = counted.filter((one) => (suspicion === "failed" ? one.isSuspect() : one.silentForUs() > 0));
       if (!this.#areTooMany(rollout, suspicion, suspects)) return [];
@@ -144,20 +144,22 @@ export class Budgets implements RolloutJudge {
   }
 
   /** A machine that is tolerated leaves the budget. */
-  #areTooMany(rollout: Rollout, suspicion: Suspicion, suspects: readonly Dossier[]): boolean {
+  #areTooMany(rollout: Rollout, suspicion: Suspicion, suspects: readonly HarmBound[]): boolean {
     if (!rollout.hasBudgets || suspects.length < 2) return false;
-    const spared = this.#courses.all().filter(({ givings }) => [...givings.values()].every(({ staged }) => !staged));
+    const spared = this.#machines
+      .all()
+      .filter(({ deliveries }) => [...deliveries.values()].every(({ staged }) => !staged));
     const given = this.#scene.world.envoys.length - spared.length;
     return suspects.length > budgetOf(suspicion, given) + rollout.toleratedInAll();
   }
 }
 
-function hasOffended({ offense, isRemoved }: Dossier): boolean {
+function hasOffended({ offense, isRemoved }: HarmBound): boolean {
   return offense !== null && !isRemoved;
 }
 
-function namesOf(dossiers: readonly Dossier[]): string[] {
-  return dossiers.map(({ course }) => course.hostname);
+function namesOf(harmBounds: readonly HarmBound[]): string[] {
+  return harmBounds.map(({ machine }) => machine.hostname);
 }
 
 /** What the bolt fails to do; null if it does its duty. A halt serves for a pause. */

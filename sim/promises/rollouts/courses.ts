@@ -1,4 +1,6 @@
-/** What really happens to each machine while versions spread: what bolts give it, what it runs, and when it is heard. */
+/**
+ * What really happens to each machine while versions spread: what bolts give it, what it runs, and when it is heard.
+ */
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
@@ -22,7 +24,7 @@ const comeBackUs = 9_000_000;
 const confusing: ReadonlySet<string> = new Set(["agent-clone", "agent-rename", "agent-old-image"]);
 
 /** A bolt has answered a check-in with a catalog. The answer may have been lost. */
-export interface Giving {
+export interface Delivery {
   readonly by: SimProcess;
   readonly atUs: number;
   /** Whether the machine came to this bolt, or back to it, only after the bolt had closed the last wave. */
@@ -32,9 +34,9 @@ export interface Giving {
 }
 
 /** The runs of one catalog in a row. */
-export interface Stint {
+export interface RunSeries {
   readonly fingerprint: string;
-  readonly giving: Giving | undefined;
+  readonly delivery: Delivery | undefined;
   readonly sinceUs: number;
   /** Since when all its runs have failed; null if the last one has not. */
   failingSinceUs: number | null;
@@ -49,7 +51,7 @@ export interface Stint {
   starts: number;
 }
 
-export class Course {
+export class MachineHistory {
   readonly envoy: SimEnvoy;
   readonly hostname: string;
   /** Null unless it is ephemeral. */
@@ -57,8 +59,8 @@ export class Course {
   /** The fingerprint of the unfinished version that it was given, without a guard, before it had run anything. */
   bootedOn: string | null = null;
   /** The last giving of each catalog, by its fingerprint. */
-  readonly givings = new Map<string, Giving>();
-  readonly stints: Stint[] = [];
+  readonly deliveries = new Map<string, Delivery>();
+  readonly runSeries: RunSeries[] = [];
   askedUs = 0;
   /** When a bolt first served it. */
   firstServedUs = Infinity;
@@ -94,13 +96,13 @@ export class Course {
 }
 
 /** An earlier version's failure stays on a resource that this stint's has dropped, where no run shows it. */
-export function showsIn({ sinceUs, everFailed }: Stint, { kind, shownIn, placedUs }: Suffered): boolean {
+export function showsIn({ sinceUs, everFailed }: RunSeries, { kind, shownIn, placedUs }: Suffered): boolean {
   return kind !== "fails" || placedUs >= sinceUs || everFailed.has(shownIn);
 }
 
-export class Courses implements Judge {
+export class MachineRecord implements Judge {
   readonly #scene: Scene;
-  readonly #all = new Map<SimEnvoy, Course>();
+  readonly #all = new Map<SimEnvoy, MachineHistory>();
   /** The longest time between two check-ins of a machine that has no trouble. */
   readonly #gapUs: number;
 
@@ -109,18 +111,18 @@ export class Courses implements Judge {
     this.#gapUs = 1.5 * scene.scenario.bolts.checkin + 500_000;
   }
 
-  all(): Course[] {
+  all(): MachineHistory[] {
     return [...this.#all.values()];
   }
 
-  of(envoy: SimEnvoy): Course | undefined {
+  of(envoy: SimEnvoy): MachineHistory | undefined {
     return this.#all.get(envoy);
   }
 
   /** The machine of this name, unless there is any doubt which one bolts mean by it. */
-  named(hostname: string): Course | undefined {
-    const course = this.all().find((one) => one.hostname === hostname);
-    return course?.isConfused === false ? course : undefined;
+  named(hostname: string): MachineHistory | undefined {
+    const machine = this.all().find((one) => one.hostname === hostname);
+    return machine?.isConfused === false ? machine : undefined;
   }
 
   /** Whether every machine is followed, and bolts know each as what it is. */
@@ -129,7 +131,7 @@ export class Courses implements Judge {
   }
 
   /** How long one process of a bolt has served each check-in of the machine, up to now. */
-  steadyUs({ service, envoy }: Course): number {
+  steadyUs({ service, envoy }: MachineHistory): number {
     const { nowUs } = this.#scene.world.loop;
     const isServed = service?.lives === livesOf(envoy, service?.by) && nowUs - service.lastUs <= this.#gapUs;
     return isServed && envoy.isHealthy() && envoy.lostAnswerType === null ? nowUs - service.sinceUs : 0;
@@ -156,7 +158,7 @@ export class Courses implements Judge {
     if (known !== undefined && act === "asks") known.askedUs = this.#scene.world.loop.nowUs;
     if (act !== "starts" && act !== "starts to enroll") return;
     if (known === undefined && this.#all.size < followedMax)
-      this.#all.set(envoy, new Course(envoy, this.#scene.world.loop.nowUs));
+      this.#all.set(envoy, new MachineHistory(envoy, this.#scene.world.loop.nowUs));
     else if (known !== undefined && act === "starts to enroll" && envoy.saved !== null) known.isMistakable = true;
     else return;
     const namesakes = this.all().filter((one) => one.hostname === envoy.hostname || one.envoy.id === envoy.id);
@@ -164,53 +166,55 @@ export class Courses implements Judge {
   }
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
-    const course = this.#all.get(envoy);
-    if (course === undefined) return;
+    const machine = this.#all.get(envoy);
+    if (machine === undefined) return;
     const { nowUs } = this.#scene.world.loop;
-    if (reply.type === "enrolled") course.firstPlacement ??= reply.assignment.message.placement;
+    if (reply.type === "enrolled") machine.firstPlacement ??= reply.assignment.message.placement;
     // A rename may take the hostname that another machine asks for.
-    if (request.type === "enroll" && reply.type === "enrolled" && request.hostname !== course.hostname)
+    if (request.type === "enroll" && reply.type === "enrolled" && request.hostname !== machine.hostname)
       this.#confuse(({ hostname }) => hostname === request.hostname);
     // An agent that has refused a version reports that as an error of its next run.
     if (request.type === "report" && request.run.refusedPolicy !== undefined) {
-      course.hasRefused = true;
-      const stint = course.stints.findLast(({ fingerprint }) => fingerprint === request.run.fingerprint);
-      if (stint !== undefined) stint.failedUs = nowUs;
+      machine.hasRefused = true;
+      const series = machine.runSeries.findLast(({ fingerprint }) => fingerprint === request.run.fingerprint);
+      if (series !== undefined) series.failedUs = nowUs;
     }
     if (reply.type !== "same" && reply.type !== "policy") return;
     if (request.type === "check-in") {
-      const { service, standing } = course;
-      course.firstServedUs = Math.min(course.firstServedUs, nowUs);
-      course.refusingSinceUs = request.isTakenBack ? (course.refusingSinceUs ?? nowUs) : null;
+      const { service, standing } = machine;
+      machine.firstServedUs = Math.min(machine.firstServedUs, nowUs);
+      machine.refusingSinceUs = request.isTakenBack ? (machine.refusingSinceUs ?? nowUs) : null;
       const placement = `${request.held.fence} ${request.held.generation} ${by.index}`;
       const unheardUs = nowUs - (service?.lastUs ?? 0);
       const wasOffline = unheardUs > offlineAfter * this.#scene.scenario.bolts.checkin;
-      if (request.holds === undefined) course.heardUnheldUs = nowUs;
+      if (request.holds === undefined) machine.heardUnheldUs = nowUs;
       const isHeld = request.holds !== undefined || reply.pauses?.pauses.some(({ kind }) => kind !== "freeze") === true;
-      const stint = course.stints.at(-1);
+      const series = machine.runSeries.at(-1);
       const wasGone = service?.lives.startsWith(`${envoy.life()} `) === false && unheardUs > comeBackUs;
-      if (stint !== undefined && isHeld && (wasOffline || wasGone)) stint.wasHarmed = true;
+      if (series !== undefined && isHeld && (wasOffline || wasGone)) series.wasHarmed = true;
       // A machine that has taken the version back says so here, before it has reported the run that did it.
       const isUndone = request.isTakenBack === true && envoy.machine.hasUndone;
-      const undone = isUndone ? course.stints.findLast((one) => one.fingerprint === request.fingerprint) : undefined;
+      const undone = isUndone
+        ? machine.runSeries.findLast((one) => one.fingerprint === request.fingerprint)
+        : undefined;
       if (undone !== undefined) undone.wasHarmed = true;
-      course.hasArrived = wasOffline || standing?.placement !== placement || standing.isPaused;
-      course.standing = { placement, isPaused: (reply.pauses?.pauses.length ?? 0) > 0 };
+      machine.hasArrived = wasOffline || standing?.placement !== placement || standing.isPaused;
+      machine.standing = { placement, isPaused: (reply.pauses?.pauses.length ?? 0) > 0 };
     }
-    if (course.service?.by === by && this.steadyUs(course) > 0) course.service.lastUs = nowUs;
-    else course.service = { by, lives: livesOf(envoy, by), sinceUs: nowUs, lastUs: nowUs };
+    if (machine.service?.by === by && this.steadyUs(machine) > 0) machine.service.lastUs = nowUs;
+    else machine.service = { by, lives: livesOf(envoy, by), sinceUs: nowUs, lastUs: nowUs };
   }
 
   onRun(envoy: SimEnvoy, { fingerprint, counts, outcomes, error }: AppliedRun): void {
-    const course = this.#all.get(envoy);
-    if (course === undefined) return;
+    const machine = this.#all.get(envoy);
+    if (machine === undefined) return;
     const { nowUs } = this.#scene.world.loop;
-    let stint = course.stints.at(-1);
-    if (stint?.fingerprint !== fingerprint) {
-      const giving = course.givings.get(fingerprint);
-      stint = {
+    let series = machine.runSeries.at(-1);
+    if (series?.fingerprint !== fingerprint) {
+      const delivery = machine.deliveries.get(fingerprint);
+      series = {
         fingerprint,
-        giving,
+        delivery,
         sinceUs: nowUs,
         failingSinceUs: null,
         failedUs: null,
@@ -219,24 +223,24 @@ export class Courses implements Judge {
         wasHarmed: false,
         starts: 0,
       };
-      course.stints.push(stint);
-    } else if (outcomes.some(({ id, result }) => result === "changed" && id.startsWith("service "))) stint.starts++;
+      machine.runSeries.push(series);
+    } else if (outcomes.some(({ id, result }) => result === "changed" && id.startsWith("service "))) series.starts++;
     const hasFailed = error !== null || counts.failed > 0;
-    stint.failingSinceUs = hasFailed ? (stint.failingSinceUs ?? nowUs) : null;
-    if (hasFailed) stint.failedUs = nowUs;
-    const { failing } = stint;
+    series.failingSinceUs = hasFailed ? (series.failingSinceUs ?? nowUs) : null;
+    if (hasFailed) series.failedUs = nowUs;
+    const { failing } = series;
     const ids = error === null ? outcomes.flatMap(({ id, result }) => (result === "failed" ? id : [])) : [wholeRun];
-    if (hasFailed || failing.size > 0) stint.failing = new Map(ids.map((id) => [id, failing.get(id) ?? nowUs]));
-    for (const id of ids) stint.everFailed.add(id);
-    stint.wasHarmed ||= stint.starts > 1 || envoy.machine.suffers("restarts");
+    if (hasFailed || failing.size > 0) series.failing = new Map(ids.map((id) => [id, failing.get(id) ?? nowUs]));
+    for (const id of ids) series.everFailed.add(id);
+    series.wasHarmed ||= series.starts > 1 || envoy.machine.suffers("restarts");
   }
 
-  #confuse(isMeant: (course: Course) => boolean): void {
-    for (const course of this.#all.values()) course.isMistakable ||= isMeant(course);
+  #confuse(isMeant: (machine: MachineHistory) => boolean): void {
+    for (const machine of this.#all.values()) machine.isMistakable ||= isMeant(machine);
   }
 
-  #noteRemoval(isMeant: (course: Course) => boolean): void {
-    for (const course of this.#all.values()) course.mayBeRemoved ||= isMeant(course);
+  #noteRemoval(isMeant: (machine: MachineHistory) => boolean): void {
+    for (const machine of this.#all.values()) machine.mayBeRemoved ||= isMeant(machine);
   }
 }
 

@@ -1,7 +1,7 @@
 /**
- * R1 for first boots. One new machine starts on a version once that has baked in its role, and further ones after a good
- * run. A first boot that keeps failing holds the finish, halts the rollout, and gets the base. R3: not for what fails on the
- * base too.
+ * Checks first boots (R1). One new machine starts on a version once that has baked in its role, and further ones after
+ * a good run. A first boot that keeps failing holds the finish, halts the rollout, and gets the base. R3: not for what
+ * fails on the base too.
  */
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import { isFirstBootHalt } from "../../../src/core/protocol/rollout-roles.ts";
@@ -9,25 +9,25 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import type { Publications } from "../policy/publications.ts";
-import type { Course, Courses } from "./courses.ts";
-import type { Dossiers } from "./dossiers.ts";
+import type { MachineHistory, MachineRecord } from "./courses.ts";
+import type { HarmBounds } from "./harm-bounds.ts";
 import { bakesAtMost } from "./losses.ts";
 import { repeatsUs, stated } from "./plan-twin.ts";
 import { bakeShare, type Rollout } from "./rollout.ts";
-import type { RolloutJudge, Rollouts, Sight } from "./rollouts.ts";
+import type { RolloutJudge, Rollouts, RolloutView } from "./rollouts.ts";
 import { isOrdinaryDay } from "./ordinary-day.ts";
 
 interface Boot {
   readonly rollout: Rollout;
-  readonly course: Course;
+  readonly machine: MachineHistory;
   readonly server: SimProcess;
   readonly atUs: number;
 }
 
 /** What this judge reads of the others. */
 interface Sources {
-  readonly courses: Courses;
-  readonly dossiers: Dossiers;
+  readonly machines: MachineRecord;
+  readonly harmBounds: HarmBounds;
   readonly rollouts: Rollouts;
   readonly publications: Publications;
 }
@@ -51,89 +51,90 @@ export class FirstBoots implements RolloutJudge {
     return this.#scene.world.loop.nowUs;
   }
 
-  onGiven({ server, rollout, brief }: Sight, course: Course): void {
-    if (brief === undefined || !rollout.isFirstBoot(course) || this.#open.some((one) => one.course === course)) return;
-    const { courses } = this.#sources;
+  onGiven({ server, rollout, brief }: RolloutView, machine: MachineHistory): void {
+    if (brief === undefined || !rollout.isFirstBoot(machine) || this.#open.some((one) => one.machine === machine))
+      return;
+    const { machines } = this.#sources;
     const fail = (why: string): void =>
-      this.#scene.fail("R1", server, `starts ${course.hostname} on ${rollout.name} ${why}`);
-    const others = courses
+      this.#scene.fail("R1", server, `starts ${machine.hostname} on ${rollout.name} ${why}`);
+    const others = machines
       .all()
-      .filter((one) => one !== course && one.role === course.role && rollout.isFirstBoot(one));
+      .filter((one) => one !== machine && one.role === machine.role && rollout.isFirstBoot(one));
     const isTrying = this.#open.some(
-      (one) => one.rollout === rollout && one.server === server && others.includes(one.course),
+      (one) => one.rollout === rollout && one.server === server && others.includes(one.machine),
     );
     if (!rollout.mayHaveRoles) fail("beside an older bolt or under a strict plan");
-    else if (bakesAtMost(rollout, courses, course.role) === 0) fail("before that has baked in its role");
+    else if (bakesAtMost(rollout, machines, machine.role) === 0) fail("before that has baked in its role");
     else if (isTrying && !others.some((one) => this.#mayHavePassed(rollout, one)))
       fail("before a first boot has succeeded");
-    this.#open.push({ rollout, course, server, atUs: this.#nowUs });
+    this.#open.push({ rollout, machine, server, atUs: this.#nowUs });
   }
 
-  onSight(sight: Sight): void {
-    const { server, rollout, brief } = sight;
+  onView(view: RolloutView): void {
+    const { server, rollout, brief } = view;
     if (brief?.state === "halted" || brief?.pause !== undefined) this.#stoodUs.set(rollout, this.#nowUs);
     this.#passedBy = this.#passedBy.filter((boot) => !this.#judgePassedBy(boot));
     if (this.#open.length === 0) return;
     this.#open = this.#open.filter(
-      (boot) => boot.server !== server || (boot.rollout === rollout && this.#follow(boot, sight)),
+      (boot) => boot.server !== server || (boot.rollout === rollout && this.#follow(boot, view)),
     );
   }
 
   /** Returns whether anything is left to judge. */
-  #follow(boot: Boot, { server, rollout, brief }: Sight): boolean {
-    const { course, atUs } = boot;
-    const { courses, dossiers, publications } = this.#sources;
+  #follow(boot: Boot, { server, rollout, brief }: RolloutView): boolean {
+    const { machine, atUs } = boot;
+    const { machines, harmBounds, publications } = this.#sources;
     const { checkin } = this.#scene.scenario.bolts;
     const ageUs = this.#nowUs - atUs;
     const isPlain =
-      !course.isConfused &&
-      !rollout.mayBePaused(course) &&
-      !course.envoy.wasPausedLately() &&
-      !rollout.mayBeExcused(course);
-    if (!isPlain || !dossiers.isAble(server) || courses.steadyUs(course) < ageUs) return false;
+      !machine.isConfused &&
+      !rollout.mayBePaused(machine) &&
+      !machine.envoy.wasPausedLately() &&
+      !rollout.mayBeExcused(machine);
+    if (!isPlain || !harmBounds.isAble(server) || machines.steadyUs(machine) < ageUs) return false;
     const fail = (text: string, promise: "R1" | "R3" = "R1"): void =>
-      this.#scene.fail(promise, server, `${text} ${course.hostname}, whose first boot on ${rollout.name} fails`);
+      this.#scene.fail(promise, server, `${text} ${machine.hostname}, whose first boot on ${rollout.name} fails`);
     const lastingUs = repeatsUs(checkin) + stated.lastingCheckins * checkin;
     const isHalted =
-      brief?.halts.some((halt) => isFirstBootHalt(halt) && halt.hostnames.some((one) => one === course.hostname)) ===
+      brief?.halts.some((halt) => isFirstBootHalt(halt) && halt.hostnames.some((one) => one === machine.hostname)) ===
       true;
-    if (isHalted && ageUs < bakeShare * lastingUs && !course.hasRefused) fail("halts too soon for", "R3");
+    if (isHalted && ageUs < bakeShare * lastingUs && !machine.hasRefused) fail("halts too soon for", "R3");
     if (isHalted && this.#failsOnBaseToo(boot)) fail("halts for an old failure of", "R3");
-    const failingUs = this.#nowUs - (course.stints[0]?.sinceUs ?? Infinity);
-    if (this.#mayHavePassed(rollout, course) || rollout.toleratedInAll() > 0)
+    const failingUs = this.#nowUs - (machine.runSeries[0]?.sinceUs ?? Infinity);
+    if (this.#mayHavePassed(rollout, machine) || rollout.toleratedInAll() > 0)
       return brief !== undefined && ageUs < 2 * lastingUs;
     const isAwaited = !rollout.mayBeLeftOut(server) && rollout.orders("takeover", "promote", "remove").length === 0;
     if (brief === undefined && isAwaited) fail("finishes without");
     if (brief === undefined || failingUs < lastingUs / bakeShare + 3 * checkin) return brief !== undefined;
     if (this.#scene.judges("R1 a failed first boot halts", true) && brief.state !== "halted") fail("does not halt for");
-    else if (rollout.stintOf(course) !== undefined && !publications.hasAuthors() && !course.envoy.isSlow())
+    else if (rollout.seriesOf(machine) !== undefined && !publications.hasAuthors() && !machine.envoy.isSlow())
       fail("does not give the base to");
     return false;
   }
 
   /** Whether it has had a good run, or has failed only in what has failed in its role on another catalog. */
-  #mayHavePassed(rollout: Rollout, course: Course): boolean {
-    const [first] = course.stints;
+  #mayHavePassed(rollout: Rollout, machine: MachineHistory): boolean {
+    const [first] = machine.runSeries;
     if (first === undefined) return false;
-    if (first.failingSinceUs !== first.sinceUs || first.fingerprint !== rollout.fingerprintFor(course)) return true;
-    const fellows = this.#sources.courses.all().filter((one) => one !== course && one.role === course.role);
+    if (first.failingSinceUs !== first.sinceUs || first.fingerprint !== rollout.fingerprintFor(machine)) return true;
+    const fellows = this.#sources.machines.all().filter((one) => one !== machine && one.role === machine.role);
     const earlier = fellows
-      .flatMap(({ stints }) => stints)
+      .flatMap(({ runSeries }) => runSeries)
       .filter(({ fingerprint }) => fingerprint !== first.fingerprint);
     const lasting = [...first.failing].filter(([, sinceUs]) => sinceUs === first.sinceUs);
     return lasting.every(([id]) => earlier.some(({ everFailed }) => everFailed.has(id)));
   }
 
   /** Whether all older machines of its role and bolt have failed in the same resources since before the rollout. */
-  #failsOnBaseToo({ rollout, course, server }: Boot): boolean {
-    const { courses } = this.#sources;
-    const failed = [...(course.stints[0]?.everFailed ?? [])];
-    const older = courses
+  #failsOnBaseToo({ rollout, machine, server }: Boot): boolean {
+    const { machines } = this.#sources;
+    const failed = [...(machine.runSeries[0]?.everFailed ?? [])];
+    const older = machines
       .all()
-      .filter((one) => one.role === course.role && one.service?.by === server && one.bornUs < rollout.startedUs);
-    const failsToo = (one: Course): boolean => {
-      const isSteady = courses.steadyUs(one) > this.#nowUs - rollout.startedUs;
-      const isOld = one.stints.every(({ failing }) => failed.every((id) => failing.has(id)));
+      .filter((one) => one.role === machine.role && one.service?.by === server && one.bornUs < rollout.startedUs);
+    const failsToo = (one: MachineHistory): boolean => {
+      const isSteady = machines.steadyUs(one) > this.#nowUs - rollout.startedUs;
+      const isOld = one.runSeries.every(({ failing }) => failed.every((id) => failing.has(id)));
       return isSteady && isOld && !one.hasRefused && rollout.wasFailing(one) === true;
     };
     return older.length > 0 && older.every(failsToo);
@@ -141,49 +142,49 @@ export class FirstBoots implements RolloutJudge {
 
   /** On an ordinary day, a new machine gets the base only if something speaks against a first boot. */
   onBoltReply(envoy: SimEnvoy, server: SimProcess, _request: AgentRequest, reply: AgentReply): void {
-    const { courses, rollouts } = this.#sources;
-    const course = envoy.isEphemeral && reply.type === "policy" ? courses.of(envoy) : undefined;
-    if (course?.firstServedUs !== this.#nowUs || course.firstPlacement?.owner !== server.id) return;
-    const sight = isOrdinaryDay(this.#scene.scenario) ? rollouts.look(server) : undefined;
-    if (sight === undefined || !this.#scene.judges("R1 a first boot is tried", this.#isDue(sight, course))) return;
-    if (!course.givings.has(sight.rollout.fingerprintFor(course) ?? ""))
-      this.#passedBy.push({ rollout: sight.rollout, course, server, atUs: this.#nowUs });
+    const { machines, rollouts } = this.#sources;
+    const machine = envoy.isEphemeral && reply.type === "policy" ? machines.of(envoy) : undefined;
+    if (machine?.firstServedUs !== this.#nowUs || machine.firstPlacement?.owner !== server.id) return;
+    const view = isOrdinaryDay(this.#scene.scenario) ? rollouts.look(server) : undefined;
+    if (view === undefined || !this.#scene.judges("R1 a first boot is tried", this.#isDue(view, machine))) return;
+    if (!machine.deliveries.has(view.rollout.fingerprintFor(machine) ?? ""))
+      this.#passedBy.push({ rollout: view.rollout, machine, server, atUs: this.#nowUs });
   }
 
   /** In a scale-out, the others are answered while the first boot waits for the disk. Returns whether it is judged. */
-  #judgePassedBy({ rollout, course, server, atUs }: Boot): boolean {
+  #judgePassedBy({ rollout, machine, server, atUs }: Boot): boolean {
     if (this.#nowUs < atUs + 1_000_000) return false;
     if (
-      !this.#isTried(rollout, course) &&
+      !this.#isTried(rollout, machine) &&
       this.#scene.world.calm.isClear({ fromUs: atUs, toUs: this.#nowUs }, "servers")
     )
-      this.#scene.fail("R1", server, `tries no first boot of ${rollout.name} on ${course.hostname}`);
+      this.#scene.fail("R1", server, `tries no first boot of ${rollout.name} on ${machine.hostname}`);
     return true;
   }
 
   /** Whether another machine of the role has started on the version. */
-  #isTried(rollout: Rollout, course: Course): boolean {
-    return this.#sources.courses
+  #isTried(rollout: Rollout, machine: MachineHistory): boolean {
+    return this.#sources.machines
       .all()
-      .some((one) => one !== course && one.role === course.role && rollout.isFirstBoot(one));
+      .some((one) => one !== machine && one.role === machine.role && rollout.isFirstBoot(one));
   }
 
-  #isDue({ server, rollout, brief }: Sight, course: Course): boolean {
-    const { courses, dossiers } = this.#sources;
-    if (!rollout.hasRoles || brief === undefined || (rollout.waveOf(course) ?? Infinity) > brief.wave) return false;
+  #isDue({ server, rollout, brief }: RolloutView, machine: MachineHistory): boolean {
+    const { machines, harmBounds } = this.#sources;
+    if (!rollout.hasRoles || brief === undefined || (rollout.waveOf(machine) ?? Infinity) > brief.wave) return false;
     const { checkin } = this.#scene.scenario.bolts;
-    const own = dossiers.of(rollout).filter((one) => one.server === server && one.isOnline() && !one.hasEverFailed());
-    const hasBaked = own.some(({ course: one, state, sinceUs }) => {
-      const wellUs = Math.min(this.#nowUs - sinceUs, courses.steadyUs(one));
-      const isWell = state === "well" && one.stints.at(-1)?.starts === 0;
-      return one.role === course.role && isWell && wellUs > rollout.bakeUs(rollout.waveOf(one) ?? 1) + 3 * checkin;
+    const own = harmBounds.of(rollout).filter((one) => one.server === server && one.isOnline() && !one.hasEverFailed());
+    const hasBaked = own.some(({ machine: one, state, sinceUs }) => {
+      const wellUs = Math.min(this.#nowUs - sinceUs, machines.steadyUs(one));
+      const isWell = state === "well" && one.runSeries.at(-1)?.starts === 0;
+      return one.role === machine.role && isWell && wellUs > rollout.bakeUs(rollout.waveOf(one) ?? 1) + 3 * checkin;
     });
     // The bolt has not closed the last wave while an older machine bakes there.
     const isOpen =
       brief.wave < rollout.lastWave ||
-      own.some(({ course: one }) => !rollout.mayBeNewcomer(one) && !rollout.mayHaveBaked(one, this.#nowUs));
+      own.some(({ machine: one }) => !rollout.mayBeNewcomer(one) && !rollout.mayHaveBaked(one, this.#nowUs));
     const isMoving = this.#nowUs - (this.#stoodUs.get(rollout) ?? 0) > checkin && brief.base !== null;
     const isCalm = !rollout.mayBeLeftOut(server) && this.#scene.world.calm.clearForUs("servers") > 3 * checkin;
-    return hasBaked && isOpen && isMoving && !this.#isTried(rollout, course) && isCalm;
+    return hasBaked && isOpen && isMoving && !this.#isTried(rollout, machine) && isCalm;
   }
 }

@@ -1,7 +1,8 @@
 /**
- * The judge of the machine's own guard (docs/reference/rollouts.md). R1: a machine takes back a version that cuts it off or makes it
- * unhealthy, in time, and then refuses it. R4: it goes back for no other cause. R3: it blames a version only truly. P3:
- * once a version is taken back or aborted, nothing is left of what it added, except what has no inverse.
+ * The judge of the machine's own guard (docs/reference/rollouts.md). R1: a machine takes back a version that cuts it
+ * off or makes it unhealthy, in time, and then refuses it. R4: it goes back for no other cause. R3: it blames a version
+ * only truly. P3: once a version is taken back or aborted, nothing is left of what it added, except what has no
+ * inverse.
  */
 import { requestMs } from "../../../src/core/agent/delays.ts";
 import type { AgentReply, AgentRequest, GuardTerms } from "../../../src/core/fleet-model/agent.ts";
@@ -14,8 +15,8 @@ import type { Judge, Scene } from "../judge.ts";
 import { fingerprintFor } from "../policy/catalog-twin.ts";
 import { isOwnTakeBack, runUs, signedPauseUs } from "../policy/timeouts.ts";
 import { keyOf, type Publications } from "../policy/publications.ts";
-import type { Surroundings } from "../trouble/surroundings.ts";
-import type { Course, Courses } from "./courses.ts";
+import type { Environment } from "../trouble/environment.ts";
+import type { MachineHistory, MachineRecord } from "./courses.ts";
 import type { Rollout } from "./rollout.ts";
 import type { Rollouts } from "./rollouts.ts";
 import { stated } from "./plan-twin.ts";
@@ -81,55 +82,66 @@ class Watched {
 export class Guards implements Judge {
   readonly #scene: Scene;
   readonly #publications: Publications;
-  readonly #courses: Courses;
+  readonly #machines: MachineRecord;
   readonly #rollouts: Rollouts;
-  readonly #around: Surroundings;
-  readonly #watched = new Map<Course, Watched>();
+  readonly #environment: Environment;
+  readonly #watched = new Map<MachineHistory, Watched>();
 
-  constructor(scene: Scene, publications: Publications, courses: Courses, rollouts: Rollouts, around: Surroundings) {
+  constructor(
+    scene: Scene,
+    publications: Publications,
+    machines: MachineRecord,
+    rollouts: Rollouts,
+    environment: Environment,
+  ) {
     this.#scene = scene;
     this.#publications = publications;
-    this.#courses = courses;
+    this.#machines = machines;
     this.#rollouts = rollouts;
-    this.#around = around;
+    this.#environment = environment;
   }
 
   onAgent(envoy: SimEnvoy, act: AgentAct, message?: AgentRequest | AgentReply): void {
-    const course = this.#courses.of(envoy);
-    if (course === undefined) return;
-    const watched = this.#watched.get(course) ?? new Watched();
-    this.#watched.set(course, watched);
-    const { nowUs } = this.#around;
+    const machine = this.#machines.of(envoy);
+    if (machine === undefined) return;
+    const watched = this.#watched.get(machine) ?? new Watched();
+    this.#watched.set(machine, watched);
+    const { nowUs } = this.#environment;
     if (act === "starts") Object.assign(watched, { startedUs: nowUs, trialsUs: [] });
     // Its first authors end a guard that they have not signed, so the change needs no proof any more.
     if (envoy.authors !== null && !watched.hasAuthors)
       Object.assign(watched, { hasAuthors: true, isChanging: false, oldCheckIns: null });
-    this.#judgeConnection(course, watched, act, message);
+    this.#judgeConnection(machine, watched, act, message);
     if (act === "is answered") Object.assign(watched, { heardUs: nowUs, trials: 0 });
     if (act === "is answered" && message?.type === "policy")
       watched.guardedUs = message.guard === undefined ? null : (watched.guardedUs ?? nowUs);
     if (act === "is answered" && (message?.type === "same" || message?.type === "policy") && message.guard)
-      this.#judgeTerms(course, watched, message.guard);
+      this.#judgeTerms(machine, watched, message.guard);
     if (act === "is restored" && watched.spell !== null) watched.spell.mayBeOver = true;
     if (act !== "asks" || message?.type !== "check-in") return;
     const wasRefusing = watched.isRefusing;
     watched.isRefusing = message.isTakenBack === true;
-    if (watched.isRefusing && !wasRefusing && this.#isPlain(course)) this.#judgeBlame(course, watched);
+    if (watched.isRefusing && !wasRefusing && this.#isPlain(machine)) this.#judgeBlame(machine, watched);
   }
 
   /** Only a machine that has completed its bake is told to wait longer than a plan says. */
-  #judgeTerms(course: Course, watched: Watched, { silenceMs, base }: GuardTerms): void {
+  #judgeTerms(machine: MachineHistory, watched: Watched, { silenceMs, base }: GuardTerms): void {
     if (base === "" && 1_000 * silenceMs === stated.usualGuardUs) return;
     watched.toldUs = 1_000 * silenceMs;
     const isAllowed = (rollout: Rollout): boolean =>
-      rollout.guardUs === watched.toldUs || rollout.mayHaveBaked(course, this.#around.nowUs);
+      rollout.guardUs === watched.toldUs || rollout.mayHaveBaked(machine, this.#environment.nowUs);
     const isLong = watched.spell !== null && watched.toldUs === 12 * watched.spell.rollout.guardUs;
-    if (isLong && this.#isPlain(course) && !this.#rollouts.all().some(isAllowed))
-      this.#scene.fail("R1", null, `${course.hostname} is told to wait for long before it has completed its bake`);
+    if (isLong && this.#isPlain(machine) && !this.#rollouts.all().some(isAllowed))
+      this.#scene.fail("R1", null, `${machine.hostname} is told to wait for long before it has completed its bake`);
   }
 
   /** A closed firewall may spare an open connection, so only a new one proves that a change has not cut the machine off. */
-  #judgeConnection(course: Course, watched: Watched, act: AgentAct, message?: AgentRequest | AgentReply): void {
+  #judgeConnection(
+    machine: MachineHistory,
+    watched: Watched,
+    act: AgentAct,
+    message?: AgentRequest | AgentReply,
+  ): void {
     if (act === "starts" || act === "disconnects" || message?.type === "policy") watched.oldCheckIns = null;
     if (act === "has applied" && watched.isChanging) watched.oldCheckIns ??= 0;
     if (act === "applies" || act === "cuts its run short" || message?.type === "policy") watched.isChanging = false;
@@ -139,16 +151,16 @@ export class Guards implements Judge {
       message?.type === "same" &&
       message.guard !== undefined &&
       ++watched.oldCheckIns === 2 &&
-      this.#isPlain(course)
+      this.#isPlain(machine)
     )
-      this.#scene.fail("R1", null, `${course.hostname} keeps its connection after a guarded change`);
+      this.#scene.fail("R1", null, `${machine.hostname} keeps its connection after a guarded change`);
   }
 
   /** The guard ends when a bolt says that the version is finished. One that has not heard of the version cannot. */
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
-    const course = this.#courses.of(envoy);
-    const watched = course && this.#watched.get(course);
-    if (course === undefined || watched === undefined) return;
+    const machine = this.#machines.of(envoy);
+    const watched = machine && this.#watched.get(machine);
+    if (machine === undefined || watched === undefined) return;
     watched.trialsUs.length = 0;
     watched.waitedUs =
       reply.type === "wait" ? this.#scene.world.loop.nowUs + longestWaitShare * 1_000 * reply.retryMs : 0;
@@ -160,26 +172,27 @@ export class Guards implements Judge {
     const given = reply.type === "same" ? request.fingerprint : reply.catalog?.fingerprint;
     if (given === spell.before?.fingerprint) return;
     const served = by.servedPolicy();
-    const isKnown = served !== null && (served.plan !== undefined || fingerprintFor(served, course.hostname) === given);
+    const isKnown =
+      served !== null && (served.plan !== undefined || fingerprintFor(served, machine.hostname) === given);
     spell.mayBeOver = reply.type === "policy" || isKnown || by.build.isOldest;
   }
 
   onRun(envoy: SimEnvoy, run: AppliedRun): void {
-    const course = this.#courses.of(envoy);
-    const watched = course && this.#watched.get(course);
-    if (course === undefined || watched === undefined) return;
+    const machine = this.#machines.of(envoy);
+    const watched = machine && this.#watched.get(machine);
+    if (machine === undefined || watched === undefined) return;
     const { fingerprint, counts, outcomes } = run;
     const sick = outcomes.filter(({ id, result }) => id.startsWith("health ") && result !== "changed");
-    watched.sickUs = new Map(sick.map(({ id }) => [id, watched.sickUs.get(id) ?? this.#around.nowUs]));
+    watched.sickUs = new Map(sick.map(({ id }) => [id, watched.sickUs.get(id) ?? this.#environment.nowUs]));
     if (run.error !== null) return;
     const { spell, back } = watched;
     // After an abort to a version without a line for it, a machine runs the empty catalog by order.
     const isBack = isOwnTakeBack(envoy, fingerprint) && envoy.work?.guard?.phase !== "aborted";
-    if (spell?.before?.fingerprint === fingerprint) this.#judgeRemains(course, spell);
+    if (spell?.before?.fingerprint === fingerprint) this.#judgeRemains(machine, spell);
     if (isBack) {
       if (back !== null) return;
-      watched.back = { atUs: this.#around.nowUs, near: this.#boltInReach(course, watched.heardUs) };
-      if (!watched.isUnhealthy) this.#judgeTrial(course, watched);
+      watched.back = { atUs: this.#environment.nowUs, near: this.#boltInReach(machine, watched.heardUs) };
+      if (!watched.isUnhealthy) this.#judgeTrial(machine, watched);
       return;
     }
     watched.back = null;
@@ -188,102 +201,106 @@ export class Guards implements Judge {
       ["new", "applied", "proven"].includes(envoy.work?.guard?.phase ?? "") &&
       envoy.work?.policy?.catalog?.fingerprint === fingerprint;
     watched.isChanging = counts.changed > 0 && isWatched && !watched.isUnhealthy;
-    const key = course.stints.at(-1)?.giving?.staged?.key;
+    const key = machine.runSeries.at(-1)?.delivery?.staged?.key;
     const rollout = key === undefined ? undefined : this.#rollouts.all().find(({ served }) => keyOf(served) === key);
-    if (rollout === undefined || rollout.changes(course) === false || (rollout.isFirstBoot(course) && spell === null)) {
+    if (
+      rollout === undefined ||
+      rollout.changes(machine) === false ||
+      (rollout.isFirstBoot(machine) && spell === null)
+    ) {
       watched.spell = null;
       watched.settled = counts.failed > 0 ? null : { fingerprint, ids: new Set(envoy.machine.ids()) };
     } else if (spell === null) {
-      const mayBeOver = rollout.changes(course) === null;
-      watched.spell = { rollout, before: watched.settled, sinceUs: this.#around.nowUs, mayBeOver };
+      const mayBeOver = rollout.changes(machine) === null;
+      watched.spell = { rollout, before: watched.settled, sinceUs: this.#environment.nowUs, mayBeOver };
     } else if (spell.rollout !== rollout) {
       // The version before may have become the base of this one.
-      const had = spell.rollout.fingerprintFor(course);
+      const had = spell.rollout.fingerprintFor(machine);
       spell.mayBeOver ||= [...rollout.bases].some(
-        (base) => base === undefined || fingerprintFor(base, course.hostname) === had,
+        (base) => base === undefined || fingerprintFor(base, machine.hostname) === had,
       );
       spell.rollout = rollout;
     }
   }
 
   check(): void {
-    for (const [course, watched] of this.#watched) {
+    for (const [machine, watched] of this.#watched) {
       const { spell } = watched;
-      const { envoy, hostname } = course;
-      if (spell === null || !envoy.isUp() || !this.#isGuarded(course, spell)) continue;
-      const harm = envoy.machine.harms().find((one) => this.#isOverdue(course, watched, spell, one));
+      const { envoy, hostname } = machine;
+      if (spell === null || !envoy.isUp() || !this.#isGuarded(machine, spell)) continue;
+      const harm = envoy.machine.harms().find((one) => this.#isOverdue(machine, watched, spell, one));
       if (harm === undefined) continue;
       spell.mayBeOver = true;
       this.#scene.fail("R1", null, `${hostname} keeps ${spell.rollout.name}, though it suffers the harm ${harm.kind}`);
     }
   }
 
-  #isOverdue(course: Course, watched: Watched, { rollout, sinceUs }: Spell, harm: Suffered): boolean {
+  #isOverdue(machine: MachineHistory, watched: Watched, { rollout, sinceUs }: Spell, harm: Suffered): boolean {
     if (watched.back !== null || harm.placedUs < sinceUs) return false;
     const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
     const lagUs = 2 * this.#scene.scenario.bolts.checkin + pauseUs + 2 * runUs;
-    const freeUs = Math.max(watched.startedUs, course.envoy.freeFromUs());
-    const sufferedUs = this.#around.nowUs - Math.max(harm.sinceUs, freeUs, watched.heardUs, watched.waitedUs);
+    const freeUs = Math.max(watched.startedUs, machine.envoy.freeFromUs());
+    const sufferedUs = this.#environment.nowUs - Math.max(harm.sinceUs, freeUs, watched.heardUs, watched.waitedUs);
     if (harm.kind === "cuts-off")
       return sufferedUs > Math.max(rollout.guardUs, watched.toldUs) * 4 ** watched.trials + this.#roundUs() + lagUs;
     // A version may drop the `health` resource that would show its harm.
-    const isTold = harm.kind === "fails" && watched.sickUs.has(harm.shownIn) && rollout.wasFailing(course) === false;
-    const isFirst = course.stints.every((stint) => stint.sinceUs >= sinceUs || stint.failingSinceUs === null);
+    const isTold = harm.kind === "fails" && watched.sickUs.has(harm.shownIn) && rollout.wasFailing(machine) === false;
+    const isFirst = machine.runSeries.every((series) => series.sinceUs >= sinceUs || series.failingSinceUs === null);
     // After a good first run, it takes two failed ones.
     const runs = harm.sinceUs > harm.placedUs ? 2 : 1;
-    return isTold && isFirst && this.#around.nowUs - Math.max(harm.sinceUs, freeUs) > runs * lagUs;
+    return isTold && isFirst && this.#environment.nowUs - Math.max(harm.sinceUs, freeUs) > runs * lagUs;
   }
 
   /** A machine that is healthy goes back only after the plan's time, and if no bolt that it knows is in reach. */
-  #judgeTrial(course: Course, watched: Watched): void {
+  #judgeTrial(machine: MachineHistory, watched: Watched): void {
     const { spell, heardUs } = watched;
     watched.trials++;
-    if (!this.#isPlain(course)) return;
-    const fail = (text: string): void => this.#scene.fail("R4", null, `${course.hostname} goes back ${text}`);
+    if (!this.#isPlain(machine)) return;
+    const fail = (text: string): void => this.#scene.fail("R4", null, `${machine.hostname} goes back ${text}`);
     if (spell === null) return fail("from a version without waves");
-    const silentUs = this.#around.nowUs - heardUs;
+    const silentUs = this.#environment.nowUs - heardUs;
     const leastUs = Math.min(...this.#rollouts.all().map(({ guardUs }) => guardUs));
     if (silentUs < leastUs && watched.sickUs.size > 0) return fail("for a health resource that was failing before");
     if (silentUs < leastUs) return fail(`after only ${Math.round(silentUs / 1e6)}s without an answer`);
     const { trialsUs } = watched;
-    const restedUs = this.#around.nowUs - (trialsUs.at(-1) ?? -Infinity);
+    const restedUs = this.#environment.nowUs - (trialsUs.at(-1) ?? -Infinity);
     if (restedUs < leastUs * 4 ** trialsUs.length)
       fail(`again only ${Math.round(restedUs / 1e6)}s after its last trial`);
-    trialsUs.push(this.#around.nowUs);
-    const near = this.#wasCutOff(course, heardUs) ? undefined : watched.back?.near;
+    trialsUs.push(this.#environment.nowUs);
+    const near = this.#wasCutOff(machine, heardUs) ? undefined : watched.back?.near;
     if (near !== undefined) fail(`for want of a bolt, though ${near.name} is in reach`);
   }
 
-  #judgeBlame(course: Course, { back, heardUs, startedUs, isUnhealthy, spell, toldUs }: Watched): void {
-    if (isUnhealthy || spell === null || this.#wasCutOff(course, spell.sinceUs)) return;
+  #judgeBlame(machine: MachineHistory, { back, heardUs, startedUs, isUnhealthy, spell, toldUs }: Watched): void {
+    if (isUnhealthy || spell === null || this.#wasCutOff(machine, spell.sinceUs)) return;
     const fail = (text: string): void =>
-      this.#scene.fail("R3", null, `${course.hostname} blames ${spell.rollout.name} ${text}`);
+      this.#scene.fail("R3", null, `${machine.hostname} blames ${spell.rollout.name} ${text}`);
     if (back === null) return fail("without a cause");
     if (back.near !== undefined) return fail(`for an outage, although ${back.near.name} was in reach`);
     const triedUs =
-      Math.min(heardUs > back.atUs ? heardUs : Infinity, this.#around.nowUs) - Math.max(back.atUs, startedUs);
+      Math.min(heardUs > back.atUs ? heardUs : Infinity, this.#environment.nowUs) - Math.max(back.atUs, startedUs);
     const mostUs = Math.min(Math.max(spell.rollout.guardUs, toldUs), trialUsMax) + 2 * this.#roundUs();
     if (triedUs > mostUs + 2 * this.#scene.scenario.bolts.checkin) fail("for an outage that outlasted its trial");
-    else this.#scene.excuse("outage-blamed-on-version", [course.envoy]);
+    else this.#scene.excuse("outage-blamed-on-version", [machine.envoy]);
   }
 
-  #judgeRemains(course: Course, spell: Spell): void {
-    const { machine } = course.envoy;
-    const left = machine.ids().find((id) => {
-      const kind = machine.resource(id)?.kind;
+  #judgeRemains(machine: MachineHistory, spell: Spell): void {
+    const host = machine.envoy.machine;
+    const left = host.ids().find((id) => {
+      const kind = host.resource(id)?.kind;
       return spell.before?.ids.has(id) === false && kind !== undefined && !withoutInverse.has(kind);
     });
-    if (left !== undefined && this.#isGuarded(course, spell))
+    if (left !== undefined && this.#isGuarded(machine, spell))
       this.#scene.fail(
         "P3",
         null,
-        `${course.hostname} keeps the ${left} of ${spell.rollout.name}, which it has left`,
+        `${machine.hostname} keeps the ${left} of ${spell.rollout.name}, which it has left`,
         "records",
       );
   }
 
   /** A bolt of the machine's list that has run at the same address since that moment, with no fault in between. */
-  #boltInReach({ envoy }: Course, sinceUs: number): SimProcess | undefined {
+  #boltInReach({ envoy }: MachineHistory, sinceUs: number): SimProcess | undefined {
     const { world } = this.#scene;
     const isClear = world.calm.isClear(
       { fromUs: sinceUs, toUs: Infinity },
@@ -293,14 +310,14 @@ export class Guards implements Judge {
     if (!isClear || envoy.saved?.isRemoved !== false) return undefined;
     return (envoy.saved.fallback?.message.endpoints ?? []).flatMap(({ bolt, addresses, tlsPin }) => {
       const server = world.byId(bolt);
-      if (server?.status()?.phase !== "member" || this.#around.unchangedUs(server) < world.loop.nowUs - sinceUs)
+      if (server?.status()?.phase !== "member" || this.#environment.unchangedUs(server) < world.loop.nowUs - sinceUs)
         return [];
       return server.config.tlsPin === tlsPin && server.config.addresses.grpc[0] === addresses[0] ? server : [];
     })[0];
   }
 
-  #wasCutOff({ envoy }: Course, sinceUs: number): boolean {
-    const { nowUs } = this.#around;
+  #wasCutOff({ envoy }: MachineHistory, sinceUs: number): boolean {
+    const { nowUs } = this.#environment;
     return envoy.machine.harmLog().some((harm) => {
       const endUs = harm.endedUs ?? nowUs;
       return harm.kind === "cuts-off" && harm.sinceUs <= endUs && endUs >= sinceUs;
@@ -312,18 +329,18 @@ export class Guards implements Judge {
     return 1_000 * requestMs * (this.#scene.world.processes.length + 2);
   }
 
-  #isGuarded(course: Course, { mayBeOver, sinceUs }: Spell): boolean {
-    const { envoy } = course;
+  #isGuarded(machine: MachineHistory, { mayBeOver, sinceUs }: Spell): boolean {
+    const { envoy } = machine;
     // Authors that are turned on have vouched for nothing that was kept before.
     const hasNewAuthors = this.#publications.all.some(
       ({ isSigned, sent }, at, all) =>
         isSigned && all[at - 1]?.isSigned !== true && sent.sentUs > sinceUs - 2 * signedPauseUs,
     );
-    return !mayBeOver && !hasNewAuthors && !envoy.build.isOldest && !envoy.isSlow() && this.#isPlain(course);
+    return !mayBeOver && !hasNewAuthors && !envoy.build.isOldest && !envoy.isSlow() && this.#isPlain(machine);
   }
 
   /** Whether the agent's disk has all that it wrote there. */
-  #isPlain({ isConfused, envoy }: Course): boolean {
+  #isPlain({ isConfused, envoy }: MachineHistory): boolean {
     return !isConfused && !this.#scene.struck.excuses("agent damage", [envoy]);
   }
 }

@@ -1,5 +1,5 @@
 /**
- * The judge of halts. R3: each has a true cause, in a machine that the version changes, and is no old failure. R1: it
+ * Checks halts (R3, R1). Each has a true cause, in a machine that the version changes, and is no old failure. It
  * stands until a resume names it, or its silent machines are heard, and a harm that shows late makes one too. R2: a
  * resume excuses its machines. P10: the check `rollout` shows it.
  */
@@ -10,16 +10,16 @@ import type { SimProcess } from "../../world/process.ts";
 import type { Audit, Scene } from "../judge.ts";
 import { signedPauseUs } from "../policy/timeouts.ts";
 import type { Publications } from "../policy/publications.ts";
-import type { Surroundings } from "../trouble/surroundings.ts";
-import { showsIn, type Course, type Courses } from "./courses.ts";
+import type { Environment } from "../trouble/environment.ts";
+import { showsIn, type MachineHistory, type MachineRecord } from "./courses.ts";
 import { listedMax, type Rollout, type SeenHalt } from "./rollout.ts";
-import type { RolloutJudge, Sight } from "./rollouts.ts";
+import type { RolloutJudge, RolloutView } from "./rollouts.ts";
 import { isRestoreHalt } from "../../../src/core/protocol/restore.ts";
 import type { Suffered } from "../../world/harms.ts";
 
 /** What a bolt has shown of one rollout. */
 interface Shown {
-  readonly sight: Sight;
+  readonly view: RolloutView;
   readonly atUs: number;
   /** Since when it has shown these halts. */
   readonly sinceUs: number;
@@ -30,35 +30,35 @@ interface Shown {
 export class Halts implements RolloutJudge {
   readonly #scene: Scene;
   readonly #publications: Publications;
-  readonly #courses: Courses;
-  readonly #around: Surroundings;
+  readonly #machines: MachineRecord;
+  readonly #environment: Environment;
   /** The machines that each halt named when it was first seen. */
   readonly #judged = new Map<SeenHalt, readonly string[]>();
   readonly #shown = new Map<SimProcess, Shown>();
 
-  constructor(scene: Scene, publications: Publications, courses: Courses, around: Surroundings) {
+  constructor(scene: Scene, publications: Publications, machines: MachineRecord, environment: Environment) {
     this.#scene = scene;
     this.#publications = publications;
-    this.#courses = courses;
-    this.#around = around;
+    this.#machines = machines;
+    this.#environment = environment;
   }
 
-  onSight(sight: Sight): void {
-    const { server, rollout, brief, halts } = sight;
+  onView(view: RolloutView): void {
+    const { server, rollout, brief, halts } = view;
     const { history, world } = this.#scene;
     const last = this.#shown.get(server);
     const isRewound = history.hasRewoundSince(last?.atUs ?? 0, [server]);
-    const before = last?.sight.rollout === rollout && !isRewound ? last : undefined;
+    const before = last?.view.rollout === rollout && !isRewound ? last : undefined;
     const excused = before?.excused ?? new Set();
-    const ended = before?.sight.halts.filter((halt) => !halts.includes(halt)) ?? [];
-    const isSame = before !== undefined && ended.length === 0 && before.sight.halts.length === halts.length;
+    const ended = before?.view.halts.filter((halt) => !halts.includes(halt)) ?? [];
+    const isSame = before !== undefined && ended.length === 0 && before.view.halts.length === halts.length;
     const atUs = world.loop.nowUs;
-    this.#shown.set(server, { sight, atUs, sinceUs: isSame ? before.sinceUs : atUs, excused });
+    this.#shown.set(server, { view, atUs, sinceUs: isSame ? before.sinceUs : atUs, excused });
     if (brief !== undefined && (brief.state === "halted") !== halts.length > 0)
       this.#scene.fail("R1", server, `shows ${rollout.name} as ${brief.state} with ${halts.length} halts`);
     if (isSame) return;
-    if (halts.length < listedMax) for (const halt of ended) this.#judgeEnd(sight, halt, excused);
-    for (const halt of halts.filter((one) => !this.#judged.has(one))) this.#judgeCause(sight, halt, excused);
+    if (halts.length < listedMax) for (const halt of ended) this.#judgeEnd(view, halt, excused);
+    for (const halt of halts.filter((one) => !this.#judged.has(one))) this.#judgeCause(view, halt, excused);
     const isShown = problemsOf(checksOf(server)).some(({ check }) => check === "rollout");
     const isHeld =
       brief !== undefined &&
@@ -70,29 +70,29 @@ export class Halts implements RolloutJudge {
 
   /** A bolt that can hear its machine and write to its disk halts for a harm within a few intervals. */
   check(): void {
-    const { nowUs } = this.#around;
+    const { nowUs } = this.#environment;
     const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
     const withinUs = 8 * this.#scene.scenario.bolts.checkin + 2 * pauseUs + 15_000_000;
-    if (!this.#scene.judges("R1 harm halts a rollout in time", this.#around.calm.clearForUs("links") >= withinUs))
+    if (!this.#scene.judges("R1 harm halts a rollout in time", this.#environment.calm.clearForUs("links") >= withinUs))
       return;
-    for (const course of this.#courses.all()) {
-      const { envoy, service, hostname } = course;
+    for (const machine of this.#machines.all()) {
+      const { envoy, service, hostname } = machine;
       const harm = envoy.machine.harms().find(({ sinceUs }) => sinceUs < nowUs - withinUs);
       const shown = harm && service && this.#shown.get(service.by);
-      if (!harm || shown?.atUs !== nowUs || shown.sight.brief?.state !== "running") continue;
-      const { rollout, server } = shown.sight;
+      if (!harm || shown?.atUs !== nowUs || shown.view.brief?.state !== "running") continue;
+      const { rollout, server } = shown.view;
       // A bolt that is out of the spanner serves no machine, and can write no halt.
       if (server.status()?.phase === "removed") continue;
-      const stint = rollout.stintOf(course);
-      if (stint === undefined || !showsIn(stint, harm)) continue;
-      const { giving } = stint;
-      if (shown.sinceUs > nowUs - withinUs || giving?.by !== server || giving.staged === null) continue;
-      if (envoy.placement()?.owner !== server.id || rollout.plan.tolerate.amount > 0 || rollout.mayBeHeld(course))
+      const series = rollout.seriesOf(machine);
+      if (series === undefined || !showsIn(series, harm)) continue;
+      const { delivery } = series;
+      if (shown.sinceUs > nowUs - withinUs || delivery?.by !== server || delivery.staged === null) continue;
+      if (envoy.placement()?.owner !== server.id || rollout.plan.tolerate.amount > 0 || rollout.mayBeHeld(machine))
         continue;
-      if (rollout.isFirstBoot(course) || (harm.kind === "powers-off" && rollout.mayLose(course))) continue;
-      const isRemembered = !this.#scene.history.hasRewoundSince(giving.atUs, [server]);
-      if (harm.kind === "cuts-off" && this.#isWithinBudget(rollout, course, nowUs - withinUs)) continue;
-      if (this.#counts(rollout, course, harm) && !rollout.mayBeExcused(course) && isRemembered)
+      if (rollout.isFirstBoot(machine) || (harm.kind === "powers-off" && rollout.mayLose(machine))) continue;
+      const isRemembered = !this.#scene.history.hasRewoundSince(delivery.atUs, [server]);
+      if (harm.kind === "cuts-off" && this.#isWithinBudget(rollout, machine, nowUs - withinUs)) continue;
+      if (this.#counts(rollout, machine, harm) && !rollout.mayBeExcused(machine) && isRemembered)
         this.#scene.fail(
           "R1",
           server,
@@ -113,24 +113,25 @@ export class Halts implements RolloutJudge {
     }
   }
 
-  #counts(rollout: Rollout, course: Course, harm: Suffered): boolean {
-    const isJudged = rollout.wasFailing(course) === false || rollout.isNewHarm(course, harm);
-    return !course.isConfused && rollout.changes(course) === true && isJudged;
+  #counts(rollout: Rollout, machine: MachineHistory, harm: Suffered): boolean {
+    const isJudged = rollout.wasFailing(machine) === false || rollout.isNewHarm(machine, harm);
+    return !machine.isConfused && rollout.changes(machine) === true && isJudged;
   }
 
   /** Whether the budget takes a machine that is cut off, and the others that this version has cut off before `sinceUs`. */
-  #isWithinBudget(rollout: Rollout, course: Course, sinceUs: number): boolean {
-    if (rollout.mayLose(course)) return true;
-    const cutOf = ({ envoy }: Course): Suffered | undefined =>
+  #isWithinBudget(rollout: Rollout, machine: MachineHistory, sinceUs: number): boolean {
+    if (rollout.mayLose(machine)) return true;
+    const cutOf = ({ envoy }: MachineHistory): Suffered | undefined =>
       envoy.machine.harms().find(({ kind }) => kind === "cuts-off");
     const isAlone =
-      rollout.orders("rollout-resume", "rollout-skip").length > 0 || !this.#around.calm.holdsSince(sinceUs, "members");
-    const counted = this.#courses.all().filter((one) => {
+      rollout.orders("rollout-resume", "rollout-skip").length > 0 ||
+      !this.#environment.calm.holdsSince(sinceUs, "members");
+    const counted = this.#machines.all().filter((one) => {
       const cut = cutOf(one);
-      const giver = rollout.stintOf(one)?.giving?.by;
+      const giver = rollout.seriesOf(one)?.delivery?.by;
       if (cut === undefined || cut.sinceUs >= sinceUs || giver === undefined || giver !== one.service?.by) return false;
       if (rollout.mayLose(one)) return false;
-      const isKnown = giver === course.service?.by || (!isAlone && this.#shown.get(giver)?.sight.rollout === rollout);
+      const isKnown = giver === machine.service?.by || (!isAlone && this.#shown.get(giver)?.view.rollout === rollout);
       const isLeftOut = rollout.mayBeExcused(one) || rollout.mayBeHeld(one);
       return (
         isKnown &&
@@ -140,17 +141,17 @@ export class Halts implements RolloutJudge {
       );
     });
     return (
-      rollout.mayHaveBudget(course, cutOf(course)?.sinceUs ?? Infinity) && counted.length <= rollout.silenceBudget()
+      rollout.mayHaveBudget(machine, cutOf(machine)?.sinceUs ?? Infinity) && counted.length <= rollout.silenceBudget()
     );
   }
 
   /** A hostname, with the number of machines served under it so far: a resume does not excuse a later namesake. */
   #machineOf(hostname: string): string {
-    const served = this.#courses.all().filter((one) => one.hostname === hostname && one.service !== null);
+    const served = this.#machines.all().filter((one) => one.hostname === hostname && one.service !== null);
     return `${hostname} ${served.length}`;
   }
 
-  #judgeCause({ server, rollout }: Sight, halt: SeenHalt, excused: ReadonlySet<string>): void {
+  #judgeCause({ server, rollout }: RolloutView, halt: SeenHalt, excused: ReadonlySet<string>): void {
     const { why, bolt, hostnames } = halt.report;
     const machines = hostnames.map((hostname) => this.#machineOf(hostname));
     this.#judged.set(halt, machines);
@@ -168,53 +169,55 @@ export class Halts implements RolloutJudge {
     if (why === "order")
       return rollout.orders("rollout-halt").length === 0 ? fail("R3", "that nobody ordered") : undefined;
     // A resume has a refusing machine try again instead.
-    const wasRetried = this.#courses.all().some((one) => one.hasRefused && one.hostname === hostnames[0]);
+    const wasRetried = this.#machines.all().some((one) => one.hasRefused && one.hostname === hostnames[0]);
     if (bolt === server.name && !wasRetried && machines.every((machine) => excused.has(machine)))
       return fail("R2", `for ${hostnames[0]}, which a resume has excused`);
     for (const hostname of hostnames) {
-      const course = this.#courses.named(hostname);
-      const wrong = course === undefined ? null : this.#whyNoCause(rollout, course, why);
+      const machine = this.#machines.named(hostname);
+      const wrong = machine === undefined ? null : this.#whyNoCause(rollout, machine, why);
       if (wrong !== null) return fail("R3", `for ${hostname} as ${why}, which ${wrong}`);
     }
     const { wave } = halt.report;
-    const mayBeTroubled = (course: Course): boolean =>
-      (rollout.waveOf(course) ?? wave) === wave &&
+    const mayBeTroubled = (machine: MachineHistory): boolean =>
+      (rollout.waveOf(machine) ?? wave) === wave &&
       (["failed", "silent", "restarting", "taken-back"] as const).some(
-        (one) => !this.#whyNoCause(rollout, course, one),
+        (one) => !this.#whyNoCause(rollout, machine, one),
       );
-    const isOfBoot = this.#courses.all().some((one) => one.hostname === hostnames[0] && rollout.isFirstBoot(one));
+    const isOfBoot = this.#machines.all().some((one) => one.hostname === hostnames[0] && rollout.isFirstBoot(one));
     const tolerated = rollout.preview === null || isOfBoot ? 0 : rollout.tolerated(wave);
-    if (tolerated > 0 && this.#courses.areAllPlain() && this.#courses.all().filter(mayBeTroubled).length <= tolerated)
+    if (tolerated > 0 && this.#machines.areAllPlain() && this.#machines.all().filter(mayBeTroubled).length <= tolerated)
       fail("R3", `for no more machines than the ${tolerated} that the plan tolerates`);
   }
 
-  #whyNoCause(rollout: Rollout, course: Course, why: HaltReport["why"]): string | null {
-    const { envoy, stints, givings, askedUs } = course;
-    const fingerprint = rollout.fingerprintFor(course) ?? "";
-    if (rollout.changes(course) === false) return "it does not change";
-    if (why === "failed" && rollout.wasFailing(course) === true && rollout.hasOnlyOldFailures(course)) {
+  #whyNoCause(rollout: Rollout, machine: MachineHistory, why: HaltReport["why"]): string | null {
+    const { envoy, runSeries, deliveries, askedUs } = machine;
+    const fingerprint = rollout.fingerprintFor(machine) ?? "";
+    if (rollout.changes(machine) === false) return "it does not change";
+    if (why === "failed" && rollout.wasFailing(machine) === true && rollout.hasOnlyOldFailures(machine)) {
       if (rollout.opened <= rollout.lastWave || rollout.halts.size < 2) return "was failing before";
       this.#scene.excuse("earlier-failure-forgotten", [envoy]);
     }
     // A machine that falls silent on an unfinished version counts against the next, if that came before anybody knew.
-    const hadUnfinished = [...givings.values()].some(
+    const hadUnfinished = [...deliveries.values()].some(
       ({ staged }) => (staged?.version ?? 0) > (rollout.preview?.base ?? 0),
     );
-    if (!givings.has(fingerprint) && !hadUnfinished && askedUs < rollout.startedUs - 15_000_000)
+    if (!deliveries.has(fingerprint) && !hadUnfinished && askedUs < rollout.startedUs - 15_000_000)
       return "was off before";
     const harms = envoy.machine.harmLog().map(({ kind }) => kind);
     if (why === "failed")
-      return stints.some((one) => one.fingerprint === fingerprint && one.failedUs !== null) ? null : "has not failed";
+      return runSeries.some((one) => one.fingerprint === fingerprint && one.failedUs !== null)
+        ? null
+        : "has not failed";
     if (why === "restarting")
-      return harms.includes("restarts") || stints.some(({ starts }) => starts > 0) ? null : "starts no service";
+      return harms.includes("restarts") || runSeries.some(({ starts }) => starts > 0) ? null : "starts no service";
     if (why === "taken-back")
       return this.#publications.hasAuthors() || envoy.machine.hasUndone ? null : "has refused nothing";
-    const sinceUs = Math.min(rollout.startedUs, givings.get(fingerprint)?.atUs ?? Infinity);
-    const isCalm = this.#around.calm.clearForUs("running") > this.#around.nowUs - sinceUs + 15_000_000;
-    return isCalm && !harms.includes("cuts-off") && this.#courses.steadyUs(course) > 0 ? "was never silent" : null;
+    const sinceUs = Math.min(rollout.startedUs, deliveries.get(fingerprint)?.atUs ?? Infinity);
+    const isCalm = this.#environment.calm.clearForUs("running") > this.#environment.nowUs - sinceUs + 15_000_000;
+    return isCalm && !harms.includes("cuts-off") && this.#machines.steadyUs(machine) > 0 ? "was never silent" : null;
   }
 
-  #judgeEnd({ server, rollout, halts }: Sight, halt: SeenHalt, excused: Set<string>): void {
+  #judgeEnd({ server, rollout, halts }: RolloutView, halt: SeenHalt, excused: Set<string>): void {
     const { why, bolt, wallMs, hostnames } = halt.report;
     // A removal may cut the row of the halt out of the history.
     if (rollout.orders("remove", "remove-signed").length > 0) return;
@@ -224,16 +227,16 @@ export class Halts implements RolloutJudge {
     }
     const silentUs = Math.min(...halt.seenUs.values()) - 2 * this.#scene.scenario.bolts.checkin;
     const isHeard = (hostname: string): boolean => {
-      const course = this.#courses.named(hostname);
-      if (course === undefined || this.#isWithinBudget(rollout, course, silentUs)) return true;
+      const machine = this.#machines.named(hostname);
+      if (machine === undefined || this.#isWithinBudget(rollout, machine, silentUs)) return true;
       // A held machine may be back only because somebody has undone the version.
       if (
-        course.envoy.heldUntilUs >= 0 &&
-        course.heardUnheldUs < silentUs &&
-        this.#around.calm.clearForUs("links") > this.#around.nowUs - course.heardUnheldUs
+        machine.envoy.heldUntilUs >= 0 &&
+        machine.heardUnheldUs < silentUs &&
+        this.#environment.calm.clearForUs("links") > this.#environment.nowUs - machine.heardUnheldUs
       )
         return false;
-      return !course.envoy.isCutOff() || (course.service?.lastUs ?? 0) > silentUs;
+      return !machine.envoy.isCutOff() || (machine.service?.lastUs ?? 0) > silentUs;
     };
     // A halt for silence ends machine by machine, and stands with the others.
     const rest = halts.find(({ report }) => report.why === why && report.bolt === bolt && report.wallMs === wallMs);

@@ -1,10 +1,10 @@
-/** The judges of R1 to R3, R5 and R6. R4 is judged with P3, in ../policy/machines.ts. */
+/** The judges of rollouts (R1 to R3, R5, R6). That no machine goes back (R4) is judged in ../policy/machines.ts. */
 import type { Scenario } from "../../scenario/grammar.ts";
 import type { Judge, Scene } from "../judge.ts";
 import type { Publications } from "../policy/publications.ts";
-import { Surroundings } from "../trouble/surroundings.ts";
-import { Courses } from "./courses.ts";
-import { Delivery } from "./delivery.ts";
+import { Environment } from "../trouble/environment.ts";
+import { MachineRecord } from "./courses.ts";
+import { RolloutEnds } from "./ends.ts";
 import { Guards } from "./guard.ts";
 import { Halts } from "./halts.ts";
 import { PastHalts } from "./past-halts.ts";
@@ -18,7 +18,7 @@ import { Trials } from "./trials.ts";
 import { leaversJudge } from "./leavers.ts";
 import { afterRestoreJudge } from "./after-restore.ts";
 import { Budgets } from "./budgets.ts";
-import { Dossiers } from "./dossiers.ts";
+import { HarmBounds } from "./harm-bounds.ts";
 import { LeftOut } from "./left-out.ts";
 import { newcomersJudge } from "./newcomers.ts";
 import { Losses } from "./losses.ts";
@@ -26,24 +26,24 @@ import { FirstBoots } from "./first-boots.ts";
 
 export function rolloutJudges(scene: Scene, publications: Publications): Judge[] {
   if (!hasPlans(scene.scenario)) return [];
-  const around = new Surroundings(scene);
-  const courses = new Courses(scene);
-  const rollouts = new Rollouts(scene, publications, courses);
-  const halts = new Halts(scene, publications, courses, around);
-  const dossiers = new Dossiers(scene, courses);
-  const leftOut = new LeftOut(scene, rollouts, dossiers);
-  const told = new Told(scene, publications, courses, rollouts, leftOut);
-  const losses = new Losses(scene, courses, dossiers);
-  const boots = new FirstBoots(scene, { courses, dossiers, rollouts, publications });
-  const afterRestore = afterRestoreJudge(scene, around);
+  const environment = new Environment(scene);
+  const machines = new MachineRecord(scene);
+  const rollouts = new Rollouts(scene, publications, machines);
+  const halts = new Halts(scene, publications, machines, environment);
+  const harmBounds = new HarmBounds(scene, machines);
+  const leftOut = new LeftOut(scene, rollouts, harmBounds);
+  const told = new Told(scene, publications, machines, rollouts, leftOut);
+  const losses = new Losses(scene, machines, harmBounds);
+  const boots = new FirstBoots(scene, { machines, harmBounds, rollouts, publications });
+  const afterRestore = afterRestoreJudge(scene, environment);
   rollouts.judges.push(
-    new Waves(scene, courses),
+    new Waves(scene, machines),
     halts,
-    new Progress(scene, publications, courses, around),
+    new Progress(scene, publications, machines, environment),
     told,
-    new Delivery(scene, courses, rollouts),
-    dossiers,
-    new Budgets(scene, courses, dossiers, losses),
+    new RolloutEnds(scene, machines, rollouts),
+    harmBounds,
+    new Budgets(scene, machines, harmBounds, losses),
     losses,
     boots,
     leftOut,
@@ -51,18 +51,18 @@ export function rolloutJudges(scene: Scene, publications: Publications): Judge[]
     afterRestore,
   );
   const observer: Judge = {
-    onEvent: (event) => around.onEvent(event),
-    check: () => around.sample(),
-    reaches: () => rollouts.all().flatMap((rollout) => reachOf(rollout, courses) ?? []),
+    onEvent: (event) => environment.onEvent(event),
+    check: () => environment.sample(),
+    reaches: () => rollouts.all().flatMap((rollout) => reachOf(rollout, machines) ?? []),
   };
-  const guards = new Guards(scene, publications, courses, rollouts, around);
-  const trials = new Trials(scene, courses);
+  const guards = new Guards(scene, publications, machines, rollouts, environment);
+  const trials = new Trials(scene, machines);
   const ofDays = isOrdinaryDay(scene.scenario)
-    ? [trials, new OrdinaryDay(scene, courses, trials), leaversJudge(scene, courses, trials)]
+    ? [trials, new OrdinaryDay(scene, machines, trials), leaversJudge(scene, machines, trials)]
     : [];
   rollouts.judges.push(...ofDays);
-  const pastHalts = new PastHalts(scene, publications, courses, rollouts);
-  return [observer, courses, dossiers, ...ofDays, rollouts, halts, guards, pastHalts, told, boots, afterRestore];
+  const pastHalts = new PastHalts(scene, publications, machines, rollouts);
+  return [observer, machines, harmBounds, ...ofDays, rollouts, halts, guards, pastHalts, told, boots, afterRestore];
 }
 
 function hasPlans({ steps, folders }: Scenario): boolean {

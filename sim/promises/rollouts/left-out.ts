@@ -1,18 +1,18 @@
 /**
- * P2: the result of a finished rollout names each machine that had got the version and was silent, failing or refusing at
- * the finish, with that reason, and none that was well on it.
+ * Checks that the result of a finished rollout names each machine that had got the version and was silent, failing or
+ * refusing at the finish, with that reason, and none that was well on it (P2).
  */
 import { missingNamed, type MissingReason, type RolloutStatus } from "../../../src/core/protocol/rollouts.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
-import type { Dossier } from "./dossier.ts";
-import type { Dossiers } from "./dossiers.ts";
+import type { HarmBound } from "./harm-bound.ts";
+import type { HarmBounds } from "./harm-bounds.ts";
 import type { Rollout } from "./rollout.ts";
-import type { RolloutJudge, Rollouts, Sight } from "./rollouts.ts";
+import type { RolloutJudge, Rollouts, RolloutView } from "./rollouts.ts";
 
-type Verdicts = ReadonlyMap<Dossier, MissingReason | "well">;
+type Verdicts = ReadonlyMap<HarmBound, MissingReason | "well">;
 
-/** How the machines of one process were at its last sight of a running rollout, or on both sides of the finish. */
+/** How the machines of one process were at its last view of a running rollout, or on both sides of the finish. */
 interface Finish {
   readonly rollout: Rollout;
   readonly epoch: number;
@@ -23,20 +23,22 @@ interface Finish {
 export class LeftOut implements RolloutJudge {
   readonly #scene: Scene;
   readonly #rollouts: Rollouts;
-  readonly #dossiers: Dossiers;
+  readonly #harmBounds: HarmBounds;
   readonly #finishes = new Map<SimProcess, Finish>();
 
-  constructor(scene: Scene, rollouts: Rollouts, dossiers: Dossiers) {
+  constructor(scene: Scene, rollouts: Rollouts, harmBounds: HarmBounds) {
     this.#scene = scene;
     this.#rollouts = rollouts;
-    this.#dossiers = dossiers;
+    this.#harmBounds = harmBounds;
   }
 
-  onSight({ server, rollout, brief }: Sight): void {
+  onView({ server, rollout, brief }: RolloutView): void {
     const last = this.#finishes.get(server);
     const isOver = brief === undefined;
     if (isOver ? last?.rollout !== rollout || last.isOver : brief.wave < rollout.lastWave) return;
-    const own = this.#dossiers.isAble(server) ? this.#dossiers.of(rollout).filter((one) => one.server === server) : [];
+    const own = this.#harmBounds.isAble(server)
+      ? this.#harmBounds.of(rollout).filter((one) => one.server === server)
+      : [];
     const verdicts = own.flatMap((one) => {
       const verdict = verdictOn(one);
       return verdict === null || (isOver && last?.verdicts.get(one) !== verdict) ? [] : [[one, verdict] as const];
@@ -51,11 +53,11 @@ export class LeftOut implements RolloutJudge {
     for (const [owner, finish] of this.#finishes) {
       if (finish.rollout !== rollout || !finish.isOver) continue;
       if (!this.#scene.judges("P2 a finish names its unwell machines", this.#hasList(server, owner, finish))) continue;
-      for (const [{ course }, verdict] of finish.verdicts) {
-        const said = named.find(({ hostname }) => hostname === course.hostname)?.why ?? "well";
+      for (const [{ machine }, verdict] of finish.verdicts) {
+        const said = named.find(({ hostname }) => hostname === machine.hostname)?.why ?? "well";
         const isCut = said === "well" && named.filter(({ why }) => why === verdict).length >= missingNamed;
-        if (said === verdict || isCut || course.isConfused || rollout.mayBeHeld(course)) continue;
-        const text = said === "well" ? `does not name ${course.hostname}` : `names ${course.hostname} as ${said}`;
+        if (said === verdict || isCut || machine.isConfused || rollout.mayBeHeld(machine)) continue;
+        const text = said === "well" ? `does not name ${machine.hostname}` : `names ${machine.hostname} as ${said}`;
         return this.#scene.fail("P2", server, `the result of ${rollout.name} ${text}, whose state was: ${verdict}`);
       }
     }
@@ -66,17 +68,17 @@ export class LeftOut implements RolloutJudge {
     const { calm } = this.#scene.world;
     if (owner.epoch() !== epoch || this.#rollouts.look(owner)?.rollout !== rollout) return false;
     return (
-      owner === server || (this.#dossiers.hears(server, owner) && calm.clearForUs("members") > 2 * calm.heartbeatUs)
+      owner === server || (this.#harmBounds.hears(server, owner) && calm.clearForUs("members") > 2 * calm.heartbeatUs)
     );
   }
 }
 
-function verdictOn(dossier: Dossier): MissingReason | "well" | null {
-  const { state, course } = dossier;
-  if (dossier.silentForUs() > 0 || dossier.hasGoneUnbaked())
-    return course.envoy.machine.hasUndone || course.hasRefused ? null : "silent";
-  if (!dossier.isOnline() || state === "pending" || (course.refusingSinceUs !== null) !== (state === "refuses"))
+function verdictOn(harmBound: HarmBound): MissingReason | "well" | null {
+  const { state, machine } = harmBound;
+  if (harmBound.silentForUs() > 0 || harmBound.hasGoneUnbaked())
+    return machine.envoy.machine.hasUndone || machine.hasRefused ? null : "silent";
+  if (!harmBound.isOnline() || state === "pending" || (machine.refusingSinceUs !== null) !== (state === "refuses"))
     return null;
-  const stint = course.stints.at(-1);
-  return state === "well" && (stint?.failedUs !== null || stint.starts > 0) ? null : state;
+  const series = machine.runSeries.at(-1);
+  return state === "well" && (series?.failedUs !== null || series.starts > 0) ? null : state;
 }

@@ -1,4 +1,7 @@
-/** R1: a machine that enrolls during a rollout goes with the last wave, unless it is a first boot or a substitute. */
+/**
+ * Checks that a machine that enrolls during a rollout goes with the last wave, unless it is a first boot or a
+ * substitute (R1).
+ */
 import type { SimProcess } from "../../world/process.ts";
 import { isBefore030 } from "../../world/release-names.ts";
 import type { Scene } from "../judge.ts";
@@ -12,16 +15,16 @@ export function newcomersJudge(scene: Scene): RolloutJudge {
   /** Since when the present process of each server has shown its rollout. */
   const shown = new Map<SimProcess, { readonly rollout: Rollout; readonly epoch: number; readonly sinceUs: number }>();
   return {
-    onSight({ server, rollout }) {
+    onView({ server, rollout }) {
       const last = shown.get(server);
       if (last?.rollout !== rollout || last.epoch !== server.epoch())
         shown.set(server, { rollout, epoch: server.epoch(), sinceUs: scene.world.loop.nowUs });
     },
-    onGiven({ server, rollout, brief }, course) {
-      const { bornUs, firstPlacement, hostname, envoy } = course;
+    onGiven({ server, rollout, brief }, machine) {
+      const { bornUs, firstPlacement, hostname, envoy } = machine;
       if (brief === undefined || bornUs < rollout.startedUs) return;
-      if (rollout.changes(course) !== true || course.isConfused || rollout.canaries.includes(hostname)) return;
-      if (rollout.isFirstBoot(course) || rollout.substitutes.has(hostname)) return;
+      if (rollout.changes(machine) !== true || machine.isConfused || rollout.canaries.includes(hostname)) return;
+      if (rollout.isFirstBoot(machine) || rollout.substitutes.has(hostname)) return;
       // A machine that signs off for a reboot is forgotten, and comes back as one that no bolt has seen enroll.
       const hasStayed =
         firstPlacement?.owner === server.id &&

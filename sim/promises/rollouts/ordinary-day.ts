@@ -1,8 +1,9 @@
 /**
- * R6: a harmless version finishes without an order, while the noise stays within the budgets. So no halt may come that
- * the noise does not justify, and each wave has to pass in time, however many machines arrive. The noise is taken from
- * the machines (trials.ts), and the budgets from the manual. Too much silence suspends the promise while it lasts, and
- * too many failures end it, since a halt for those needs an operator. That halt is demanded in budgets.ts.
+ * Checks that a harmless version finishes without an order, while the noise stays within the budgets (R6). So no halt
+ * may come that the noise does not justify, and each wave has to pass in time, however many machines arrive. The noise
+ * is taken from the machines (trials.ts), and the budgets from the manual. Too much silence suspends the promise while
+ * it lasts, and too many failures end it, since a halt for those needs an operator. That halt is demanded in
+ * budgets.ts.
  */
 import { isEverydayFault } from "../../scenario/fault-forms.ts";
 import type { Scenario } from "../../scenario/grammar.ts";
@@ -10,9 +11,9 @@ import { hasProcessors } from "../../scenario/load-watch.ts";
 import { mixesReleases } from "../../scenario/releases.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
-import type { Course, Courses } from "./courses.ts";
+import type { MachineHistory, MachineRecord } from "./courses.ts";
 import type { Rollout } from "./rollout.ts";
-import type { RolloutJudge, Sight } from "./rollouts.ts";
+import type { RolloutJudge, RolloutView } from "./rollouts.ts";
 import { longestBakeUs, type Trial, type Trials } from "./trials.ts";
 import { budgetOf, stated, lossesAllowed } from "./plan-twin.ts";
 import { isSpare } from "./losses.ts";
@@ -51,32 +52,32 @@ interface Account {
 }
 
 interface Tried {
-  readonly course: Course;
+  readonly machine: MachineHistory;
   readonly trial: Trial;
 }
 
 export class OrdinaryDay implements RolloutJudge {
   readonly #scene: Scene;
-  readonly #courses: Courses;
+  readonly #machines: MachineRecord;
   readonly #trials: Trials;
   readonly #checkinUs: number;
   readonly #accounts = new Map<Rollout, Account>();
   /** The furthest wave that each bolt has shown, and since when. */
   readonly #shown = new Map<SimProcess, { readonly rollout: Rollout; readonly wave: number; sinceUs: number }>();
 
-  constructor(scene: Scene, courses: Courses, trials: Trials) {
+  constructor(scene: Scene, machines: MachineRecord, trials: Trials) {
     this.#scene = scene;
-    this.#courses = courses;
+    this.#machines = machines;
     this.#trials = trials;
     this.#checkinUs = scene.scenario.bolts.checkin;
   }
 
-  onSight({ server, rollout, brief }: Sight): void {
+  onView({ server, rollout, brief }: RolloutView): void {
     if (!rollout.hasBudgets || rollout.preview === null) return;
     const { loop, calm, envoys } = this.#scene.world;
     const account = this.#accountOf(rollout);
     account.isFinished ||= brief === undefined;
-    if (brief === undefined || account.end !== null || this.#courses.all().length < envoys.length) return;
+    if (brief === undefined || account.end !== null || this.#machines.all().length < envoys.length) return;
     const halts = brief.halts.filter(({ bolt, wallMs }) => !account.judgedHalts.has(`${bolt} ${wallMs}`));
     const isDue = halts.length > 0 || loop.nowUs - account.weighedUs >= this.#checkinUs / 10;
     if (isDue && !this.#weigh(rollout, account, brief.wave)) return;
@@ -133,91 +134,98 @@ export class OrdinaryDay implements RolloutJudge {
   /** Compares the noise with budgets and tolerance. Returns whether the promise still holds. */
   #weigh(rollout: Rollout, account: Account, wave: number): boolean {
     const { nowUs } = this.#scene.world.loop;
-    const courses = this.#courses.all();
-    const tried = courses.flatMap((course): Tried[] => {
-      const trial = this.#trials.of(rollout, course) ?? this.#trials.inherited(rollout, course);
-      return trial === undefined || rollout.changes(course) === false ? [] : [{ course, trial }];
+    const machines = this.#machines.all();
+    const tried = machines.flatMap((machine): Tried[] => {
+      const trial = this.#trials.of(rollout, machine) ?? this.#trials.inherited(rollout, machine);
+      return trial === undefined || rollout.changes(machine) === false ? [] : [{ machine, trial }];
     });
     const failed = tried.filter((one) => this.#hasFailedTooMuch(rollout, one));
-    const gone = tried.filter(({ course }) => course.role !== null && this.#trials.isAway(course.envoy));
+    const gone = tried.filter(({ machine }) => machine.role !== null && this.#trials.isAway(machine.envoy));
     const staying = tried.filter((one) => !gone.includes(one));
     const unexcused = gone.filter((one) => !this.#mustBeExcused(rollout, one, gone, tried));
     const troubled = [
       ...new Set([...failed, ...unexcused, ...this.#silentTooMuch(rollout, account, [...staying, ...unexcused])]),
     ];
     account.hasLosses ||= gone.length > 0;
-    const isOver = ({ course }: Tried): boolean => {
-      const own = rollout.waveOf(course) ?? 1;
+    const isOver = ({ machine }: Tried): boolean => {
+      const own = rollout.waveOf(machine) ?? 1;
       return (
-        rollout.isFirstBoot(course) ||
-        troubled.filter((other) => rollout.waveOf(other.course) === own).length > rollout.tolerated(own)
+        rollout.isFirstBoot(machine) ||
+        troubled.filter((other) => rollout.waveOf(other.machine) === own).length > rollout.tolerated(own)
       );
     };
-    const isMissed = ({ hostname, envoy }: Course): boolean =>
+    const isMissed = ({ hostname, envoy }: MachineHistory): boolean =>
       this.#trials.isAway(envoy) && rollout.canaries.includes(hostname);
-    const isHarmed = ({ envoy }: Course): boolean =>
+    const isHarmed = ({ envoy }: MachineHistory): boolean =>
       envoy.machine.harmLog().some(({ endedUs }) => (endedUs ?? Infinity) > rollout.startedUs);
     account.weighedUs = nowUs;
     if (troubled.some(isOver)) account.overUs = nowUs;
-    if (wave === 1 && courses.some(isMissed)) account.heldUs = nowUs;
+    if (wave === 1 && machines.some(isMissed)) account.heldUs = nowUs;
     if (failed.some(isOver)) account.end = "failures";
-    if (courses.some(isHarmed)) account.end = "harm";
+    if (machines.some(isHarmed)) account.end = "harm";
     return account.end === null;
   }
 
   #hasFailedTooMuch(rollout: Rollout, one: Tried): boolean {
-    const { course, trial } = one;
+    const { machine, trial } = one;
     const lastedUs = trial.longestFailureUs(this.#scene.world.loop.nowUs);
     if (trial.spells >= stated.spells || lastedUs > lastingCheckins * this.#checkinUs) return true;
-    if (trial.hasFailedFirst && !rollout.isFirstBoot(course) && isEarly(rollout, one, this.#courses.all())) return true;
-    const isBakingCanary = trial.hasRevertedUnbaked && rollout.waveOf(course) === 1 && rollout.canaries.length > 0;
+    if (trial.hasFailedFirst && !rollout.isFirstBoot(machine) && isEarly(rollout, one, this.#machines.all()))
+      return true;
+    const isBakingCanary = trial.hasRevertedUnbaked && rollout.waveOf(machine) === 1 && rollout.canaries.length > 0;
     return isBakingCanary || trial.reverts > (trial.hasReached ? 1 : 0);
   }
 
   /** Whether an ephemeral machine went while it was well, and its role has earned that and can spare a substitute. */
-  #mustBeExcused(rollout: Rollout, { course, trial }: Tried, gone: readonly Tried[], tried: readonly Tried[]): boolean {
+  #mustBeExcused(
+    rollout: Rollout,
+    { machine, trial }: Tried,
+    gone: readonly Tried[],
+    tried: readonly Tried[],
+  ): boolean {
     const isWell = trial.rollout === rollout && trial.spells === 0 && trial.wellSinceUs < Infinity && !trial.mayBeHurt;
     const isFurtherBoot =
-      rollout.isFirstBoot(course) && gone.filter((one) => rollout.isFirstBoot(one.course)).length > 1;
-    if (!isWell || isFurtherBoot || rollout.substitutes.has(course.hostname)) return false;
-    const hasVanished = (one: Tried): boolean => one.course.envoy.departures.signedOffUs() < 0;
-    const isOwn = (one: Tried): boolean => one.course.role === course.role;
+      rollout.isFirstBoot(machine) && gone.filter((one) => rollout.isFirstBoot(one.machine)).length > 1;
+    if (!isWell || isFurtherBoot || rollout.substitutes.has(machine.hostname)) return false;
+    const hasVanished = (one: Tried): boolean => one.machine.envoy.departures.signedOffUs() < 0;
+    const isOwn = (one: Tried): boolean => one.machine.role === machine.role;
     const lost = gone.filter((one) => hasVanished(one) || !one.trial.hasBaked);
     const bakes = tried.filter(
       (one) =>
         isOwn(one) &&
         one.trial.hasBaked &&
         one.trial.rollout === rollout &&
-        one.course.service?.by === course.service?.by,
+        one.machine.service?.by === machine.service?.by,
     ).length;
     if (lost.filter(isOwn).length > lossesAllowed("signedOff", bakes)) return false;
     if (lost.filter(hasVanished).length > lossesAllowed("vanished", bakes)) return false;
-    const isHeir = (one: Course): boolean =>
-      one.role === course.role && one.service?.by === course.service?.by && isSpare(one, rollout, this.#courses);
-    return (bakes > 0 && !rollout.canaries.includes(course.hostname)) || this.#courses.all().some(isHeir);
+    const isHeir = (one: MachineHistory): boolean =>
+      one.role === machine.role && one.service?.by === machine.service?.by && isSpare(one, rollout, this.#machines);
+    return (bakes > 0 && !rollout.canaries.includes(machine.hostname)) || this.#machines.all().some(isHeir);
   }
 
   /** The machines whose absence counts against the tolerance. */
   #silentTooMuch(rollout: Rollout, account: Account, tried: readonly Tried[]): Tried[] {
     const { nowUs } = this.#scene.world.loop;
-    const counted = tried.filter(({ course, trial }) => course.envoy.removedPlacement === null || !trial.hasBaked);
-    const away = counted.filter(({ course }) => this.#trials.isAway(course.envoy));
+    const counted = tried.filter(({ machine, trial }) => machine.envoy.removedPlacement === null || !trial.hasBaked);
+    const away = counted.filter(({ machine }) => this.#trials.isAway(machine.envoy));
     const areTooMany = away.length > budgetOf("silent", counted.length);
     account.tooSilentSinceUs = areTooMany ? Math.min(account.tooSilentSinceUs, nowUs) : Infinity;
     if (nowUs - account.tooSilentSinceUs > lastingCheckins * this.#checkinUs) return away;
-    return away.filter((one) => !one.trial.hasBaked && isEarly(rollout, one, this.#courses.all()));
+    return away.filter((one) => !one.trial.hasBaked && isEarly(rollout, one, this.#machines.all()));
   }
 }
 
 /** A machine that has come about the time of the publish may go with its own wave, or as a newcomer with the last. */
-function isEarly(rollout: Rollout, { course, trial }: Tried, all: readonly Course[]): boolean {
+function isEarly(rollout: Rollout, { machine, trial }: Tried, all: readonly MachineHistory[]): boolean {
   const waves = rollout.preview?.waves ?? [];
-  const turnOf = (one: Course): number => one.givings.get(rollout.fingerprintFor(one) ?? "")?.staged?.turn ?? Infinity;
+  const turnOf = (one: MachineHistory): number =>
+    one.deliveries.get(rollout.fingerprintFor(one) ?? "")?.staged?.turn ?? Infinity;
   // The machines of the earlier waves may also have gone off too lately for the preview.
   const isFirst = (wave: number): boolean =>
     waves.slice(0, wave - 1).every(({ machines, off }) => machines === off) ||
     (rollout.opened >= wave && all.every((one) => rollout.changes(one) === false || turnOf(one) >= wave));
   const isSmall = (wave: number): boolean => isFirst(wave) || (waves[wave - 1]?.machines ?? 0) < stated.smallWave;
-  const mayBeNew = (course.stints[0]?.sinceUs ?? Infinity) >= rollout.startedUs;
-  return trial.mayBeHurt || isSmall(rollout.waveOf(course) ?? 1) || (mayBeNew && isSmall(rollout.lastWave));
+  const mayBeNew = (machine.runSeries[0]?.sinceUs ?? Infinity) >= rollout.startedUs;
+  return trial.mayBeHurt || isSmall(rollout.waveOf(machine) ?? 1) || (mayBeNew && isSmall(rollout.lastWave));
 }

@@ -1,4 +1,6 @@
-/** A bolt waits longer for a machine whose check-ins have lately come slowly. This gives an upper bound of their pace. */
+/**
+ * A bolt waits longer for a machine whose check-ins have lately come slowly. This gives an upper bound of their pace.
+ */
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import { stated } from "./plan-twin.ts";
 

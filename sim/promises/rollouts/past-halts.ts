@@ -1,6 +1,6 @@
 /**
- * Publishes during a halt. R1: one that is not forced takes no change past a halt that its bolt had, unless that halt can
- * come again or its machines never got that change. P2: one in waves that has nothing of what they got is accepted.
+ * Checks publishes during a halt (R1, P2). One that is not forced takes no change past a halt that its bolt had, unless that halt
+ * can come again or its machines never got that change. One in waves that has nothing of what they got is accepted.
  */
 import { Malformed } from "../../../src/core/kernel/bytes.ts";
 import { decodePolicy } from "../../../src/core/policy/codec.ts";
@@ -13,7 +13,7 @@ import type { SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { fingerprintFor, isMatch, resourcesFor } from "../policy/catalog-twin.ts";
 import type { Publications } from "../policy/publications.ts";
-import type { Course, Courses } from "./courses.ts";
+import type { MachineHistory, MachineRecord } from "./courses.ts";
 import { listedMax, type Rollout, type SeenHalt } from "./rollout.ts";
 import type { Rollouts } from "./rollouts.ts";
 import { isFirstBootHalt } from "../../../src/core/protocol/rollout-roles.ts";
@@ -24,13 +24,13 @@ const offlineCheckins = 4;
 export class PastHalts implements Judge {
   readonly #scene: Scene;
   readonly #publications: Publications;
-  readonly #courses: Courses;
+  readonly #machines: MachineRecord;
   readonly #rollouts: Rollouts;
 
-  constructor(scene: Scene, publications: Publications, courses: Courses, rollouts: Rollouts) {
+  constructor(scene: Scene, publications: Publications, machines: MachineRecord, rollouts: Rollouts) {
     this.#scene = scene;
     this.#publications = publications;
-    this.#courses = courses;
+    this.#machines = machines;
     this.#rollouts = rollouts;
   }
 
@@ -51,7 +51,7 @@ export class PastHalts implements Judge {
 
   #judgeAccepted(sent: SentRequest, halted: Rollout, { tree, version, rollout: waves }: Published): void {
     const content = this.#publications.contentOf(tree);
-    const keeping = this.#courses
+    const keeping = this.#machines
       .all()
       .filter(
         (one) => halted.changes(one) === true && halted.fingerprintFor(one) === fingerprintFor(content, one.hostname),
@@ -69,18 +69,19 @@ export class PastHalts implements Judge {
   }
 
   /** The machines of a halt that surely stands, if they cannot halt the next version. */
-  #lostMachines({ to, sentUs }: SentRequest, halted: Rollout, { report, seenUs }: SeenHalt): readonly Course[] {
-    const named = report.hostnames.flatMap((hostname) => this.#courses.named(hostname) ?? []);
+  #lostMachines({ to, sentUs }: SentRequest, halted: Rollout, { report, seenUs }: SeenHalt): readonly MachineHistory[] {
+    const named = report.hostnames.flatMap((hostname) => this.#machines.named(hostname) ?? []);
     if (isFirstBootHalt(report) && to.build === thisBuild) return named;
     const { scenario, world } = this.#scene;
     const offlineUs = offlineCheckins * scenario.bolts.checkin;
     const isCalm = world.calm.clearForUs("servers") > offlineUs && !world.calm.had(/^agent-clone$/u);
-    const isGone = ({ envoy, askedUs }: Course): boolean => isCalm && !envoy.isUp() && sentUs - askedUs > offlineUs;
+    const isGone = ({ envoy, askedUs }: MachineHistory): boolean =>
+      isCalm && !envoy.isUp() && sentUs - askedUs > offlineUs;
     if (report.why !== "silent") return named.filter(isGone).length === report.machines ? named : [];
-    return named.filter(({ envoy, stints }) => {
+    return named.filter(({ envoy, runSeries }) => {
       const harm = envoy.machine.harms().find(({ kind }) => kind === "cuts-off" || kind === "powers-off");
       const isStillSilent = harm !== undefined && harm.sinceUs < (seenUs.get(to) ?? 0);
-      return halted.halts.size === 1 && isStillSilent && stints.at(-1)?.failedUs === null;
+      return halted.halts.size === 1 && isStillSilent && runSeries.at(-1)?.failedUs === null;
     });
   }
 
@@ -102,11 +103,11 @@ export class PastHalts implements Judge {
 }
 
 /** Whether the version gives one machine all the new states of resources that it gives another. */
-function sharesChanges({ bases, content }: Rollout, one: Course, other: Course): boolean {
-  const statesOf = (policy: Policy | null | undefined, { hostname }: Course): string[] =>
+function sharesChanges({ bases, content }: Rollout, one: MachineHistory, other: MachineHistory): boolean {
+  const statesOf = (policy: Policy | null | undefined, { hostname }: MachineHistory): string[] =>
     (policy && resourcesFor(policy, hostname))?.map(stateOf) ?? [];
-  const newFor = (course: Course): string[] =>
-    statesOf(content, course).filter((state) => ![...bases].some((base) => statesOf(base, course).includes(state)));
+  const newFor = (machine: MachineHistory): string[] =>
+    statesOf(content, machine).filter((state) => ![...bases].some((base) => statesOf(base, machine).includes(state)));
   return one === other || (newFor(other).length > 0 && newFor(other).every((state) => newFor(one).includes(state)));
 }
 

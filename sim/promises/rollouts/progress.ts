@@ -1,7 +1,8 @@
 /**
- * R2, and R3 for what holds a version up. Once faults and orders are over, a rollout goes from wave to wave in the time
- * that the manual gives it, or its status names what holds it. That has to be true: a bolt that is away or serves another
- * version, a canary that is not well, a machine that is still silent or is slow, files on their way, or a freeze.
+ * Checks that a rollout makes progress (R2), and names what holds it up (R3). Once faults and orders are over, a
+ * rollout goes from wave to wave in the time that the manual gives it, or its status names what holds it. That has to
+ * be true: a bolt that is away or serves another version, a canary that is not well, a machine that is still silent or
+ * is slow, files on their way, or a freeze.
  */
 import { problemsOf } from "../../../src/adapters/status/finding.ts";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
@@ -10,31 +11,31 @@ import { shareKey, type SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import { signedPauseUs } from "../policy/timeouts.ts";
 import { keyOf, type Publications } from "../policy/publications.ts";
-import type { Surroundings } from "../trouble/surroundings.ts";
-import type { Courses } from "./courses.ts";
+import type { Environment } from "../trouble/environment.ts";
+import type { MachineRecord } from "./courses.ts";
 import type { Rollout } from "./rollout.ts";
-import type { RolloutJudge, Sight } from "./rollouts.ts";
+import type { RolloutJudge, RolloutView } from "./rollouts.ts";
 
 export class Progress implements RolloutJudge {
   readonly #scene: Scene;
   readonly #publications: Publications;
-  readonly #courses: Courses;
-  readonly #around: Surroundings;
+  readonly #machines: MachineRecord;
+  readonly #environment: Environment;
   /** Where each bolt shows the rollout to stand, and since when. */
   readonly #standing = new Map<SimProcess, { readonly rollout: Rollout; readonly text: string; sinceUs: number }>();
   /** When each bolt, or a machine of it, was last seen fetching while a status said so. */
   readonly #fetchingUs = new Map<SimProcess, number>();
 
-  constructor(scene: Scene, publications: Publications, courses: Courses, around: Surroundings) {
+  constructor(scene: Scene, publications: Publications, machines: MachineRecord, environment: Environment) {
     this.#scene = scene;
     this.#publications = publications;
-    this.#courses = courses;
-    this.#around = around;
+    this.#machines = machines;
+    this.#environment = environment;
   }
 
-  onSight(sight: Sight): void {
-    const { server, rollout, brief } = sight;
-    const { nowUs } = this.#around;
+  onView(view: RolloutView): void {
+    const { server, rollout, brief } = view;
+    const { nowUs } = this.#environment;
     if (brief === undefined) return void this.#standing.delete(server);
     const { state, wave, heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, blockedOn, fetchingOn } = brief;
     const text = [
@@ -55,22 +56,23 @@ export class Progress implements RolloutJudge {
       return void this.#standing.set(server, { rollout, text, sinceUs: nowUs });
     const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
     const waveUs = 3 * rollout.bakeUs(brief.wave) + 8 * this.#scene.scenario.bolts.checkin + 2 * pauseUs;
-    if (nowUs - standing.sinceUs < waveUs + 4 * this.#around.heartbeatUs() + 15_000_000) return;
-    if (!this.#around.judgesAtRest("R2 a rollout advances or says why not", waveUs) || !this.#isWhole(server)) return;
+    if (nowUs - standing.sinceUs < waveUs + 4 * this.#environment.heartbeatUs() + 15_000_000) return;
+    if (!this.#environment.judgesAtRest("R2 a rollout advances or says why not", waveUs) || !this.#isWhole(server))
+      return;
     standing.sinceUs = Infinity;
-    this.#judgeHold(sight, waveUs);
+    this.#judgeHold(view, waveUs);
   }
 
-  #judgeHold({ server, rollout, brief }: Sight, waveUs: number): void {
+  #judgeHold({ server, rollout, brief }: RolloutView, waveUs: number): void {
     if (brief === undefined) return;
     const fail = (promise: "R2" | "R3", text: string): void =>
       this.#scene.fail(promise, server, `${rollout.name} stands still in wave ${brief.wave}${text}`);
     const isWell = (hostname: string): boolean => {
-      const course = this.#courses.named(hostname);
-      if (course === undefined || this.#courses.steadyUs(course) < waveUs || course.envoy.wasPausedLately())
+      const machine = this.#machines.named(hostname);
+      if (machine === undefined || this.#machines.steadyUs(machine) < waveUs || machine.envoy.wasPausedLately())
         return false;
-      const hasFailed = course.stints.some(({ failedUs, starts }) => failedUs !== null || starts > 1);
-      return !hasFailed && course.envoy.machine.harmLog().length === 0;
+      const hasFailed = machine.runSeries.some(({ failedUs, starts }) => failedUs !== null || starts > 1);
+      return !hasFailed && machine.envoy.machine.harmLog().length === 0;
     };
     const {
       state,
@@ -89,32 +91,32 @@ export class Progress implements RolloutJudge {
     );
     const bolts = server.status()?.bolts ?? [];
     const near = bolts.find(({ id, name }) => {
-      const served = heldBy.includes(name) ? this.#around.fellowOf(server, id)?.status.policy : null;
+      const served = heldBy.includes(name) ? this.#environment.fellowOf(server, id)?.status.policy : null;
       return served ? keyOf(served) === keyOf(rollout.served) : false;
     });
     const thawed = bolts.find(({ id, name }) => {
-      const status = frozenOn.includes(name) ? this.#around.fellowOf(server, id)?.status : undefined;
+      const status = frozenOn.includes(name) ? this.#environment.fellowOf(server, id)?.status : undefined;
       return status !== undefined && status.rollout?.frozenBy === undefined;
     });
     const obeying = bolts.find(({ id, name }) => {
-      const fellow = ignoredOn.includes(name) ? this.#around.fellowOf(server, id) : null;
+      const fellow = ignoredOn.includes(name) ? this.#environment.fellowOf(server, id) : null;
       return fellow !== null && (fellow.peer.config.policyAccept === null || fellow.status.rollout === undefined);
     });
     const sound = bolts.find(({ id, name }) => {
-      const named = id === server.id ? server : this.#around.fellowOf(server, id)?.peer;
+      const named = id === server.id ? server : this.#environment.fellowOf(server, id)?.peer;
       if (named === undefined || !blockedOn.includes(name)) return false;
       return !problemsOf(checksOf(named)).some(({ check }) => ["disk", "copy", "policy"].includes(check));
     });
     const supplied = bolts.find(({ id, name }) => {
-      const named = id === server.id ? server : this.#around.fellowOf(server, id)?.peer;
+      const named = id === server.id ? server : this.#environment.fellowOf(server, id)?.peer;
       return named !== undefined && fetchingOn.includes(name) && !this.#hasFetchedLately(named);
     });
     const fit = unfitCanaries.find(isWell);
     const prompt = overdue.find(
-      (hostname) => this.#courses.named(hostname)?.envoy.isSlow() === false && isWell(hostname),
+      (hostname) => this.#machines.named(hostname)?.envoy.isSlow() === false && isWell(hostname),
     );
     const isElsewhere = (hostname: string): boolean => {
-      const served = this.#courses.named(hostname)?.service?.by.status()?.policy;
+      const served = this.#machines.named(hostname)?.service?.by.status()?.policy;
       return served !== undefined && (served === null || keyOf(served) !== keyOf(rollout.served));
     };
     if (lapsed?.hostnames.some(isElsewhere) === true)
@@ -138,21 +140,21 @@ export class Progress implements RolloutJudge {
 
   /** A status may be behind the end of a download by the time that a report takes, and a crashed agent is waited for. */
   #hasFetchedLately(server: SimProcess): boolean {
-    const lateUs = 120_000_000 + 4 * this.#around.heartbeatUs();
-    return this.#around.nowUs - (this.#fetchingUs.get(server) ?? -Infinity) < lateUs;
+    const lateUs = 120_000_000 + 4 * this.#environment.heartbeatUs();
+    return this.#environment.nowUs - (this.#fetchingUs.get(server) ?? -Infinity) < lateUs;
   }
 
   /** A download may have ended just before a status first shows it. */
   #noteFetches(isFirst: boolean): void {
     const servers = [
       ...this.#scene.world.processes.filter((server) => isFirst || server.status()?.fetching !== undefined),
-      ...this.#courses.all().flatMap(({ envoy, service }) => (envoy.isFetching ? (service?.by ?? []) : [])),
+      ...this.#machines.all().flatMap(({ envoy, service }) => (envoy.isFetching ? (service?.by ?? []) : [])),
     ];
-    for (const server of servers) this.#fetchingUs.set(server, this.#around.nowUs);
+    for (const server of servers) this.#fetchingUs.set(server, this.#environment.nowUs);
   }
 
-  #hasIgnoredSkip(server: SimProcess, bolt: BoltId, rollout: Sight["rollout"]): boolean {
-    const fellow = server.config.policyAccept === null ? null : this.#around.fellowOf(server, bolt);
+  #hasIgnoredSkip(server: SimProcess, bolt: BoltId, rollout: RolloutView["rollout"]): boolean {
+    const fellow = server.config.policyAccept === null ? null : this.#environment.fellowOf(server, bolt);
     return fellow !== null && fellow.status.rollout === undefined && rollout.mayBeSkipped(fellow.peer);
   }
 

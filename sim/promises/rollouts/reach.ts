@@ -2,18 +2,18 @@
 import { resourcesFor } from "../policy/catalog-twin.ts";
 import { keyOf } from "../policy/publications.ts";
 import type { Reach } from "../judge.ts";
-import type { Courses } from "./courses.ts";
+import type { MachineRecord } from "./courses.ts";
 import type { Rollout } from "./rollout.ts";
 
 /** Null for a version that has done no harm within a bake. */
-export function reachOf(rollout: Rollout, courses: Courses): Reach | null {
+export function reachOf(rollout: Rollout, machines: MachineRecord): Reach | null {
   const orderedUs = Math.min(...rollout.orders("rollout-resume", "rollout-skip").map(({ sentUs }) => sentUs));
-  const changed = courses.all().filter((course) => rollout.changes(course) === true);
-  const struck = changed.flatMap((course) => {
-    const own = course.stints.filter(({ giving }) => giving?.staged?.key === keyOf(rollout.served));
-    const found = course.envoy.machine.harmLog().find(({ placedUs, sinceUs, endedUs }) => {
-      const isEarly = sinceUs - placedUs < rollout.bakeUs(rollout.waveOf(course) ?? 1);
-      const isOwn = own.some((stint) => stint.sinceUs === placedUs);
+  const changed = machines.all().filter((machine) => rollout.changes(machine) === true);
+  const struck = changed.flatMap((machine) => {
+    const own = machine.runSeries.filter(({ delivery }) => delivery?.staged?.key === keyOf(rollout.served));
+    const found = machine.envoy.machine.harmLog().find(({ placedUs, sinceUs, endedUs }) => {
+      const isEarly = sinceUs - placedUs < rollout.bakeUs(rollout.waveOf(machine) ?? 1);
+      const isOwn = own.some((series) => series.sinceUs === placedUs);
       return isEarly && isOwn && placedUs < orderedUs && sinceUs <= (endedUs ?? Infinity);
     });
     return found?.harm ?? [];

@@ -7,7 +7,7 @@ import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import type { Scene } from "../judge.ts";
 import { fingerprintFor, resourcesFor } from "../policy/catalog-twin.ts";
-import type { Course, Stint } from "./courses.ts";
+import type { MachineHistory, RunSeries } from "./courses.ts";
 import { bakeUsOf, budgetOf, stated, waveOf } from "./plan-twin.ts";
 import { ordersFor } from "../pauses/orders.ts";
 import { wholeRun } from "../../../src/core/fleet-model/run-series.ts";
@@ -48,7 +48,7 @@ export class Rollout {
   /** The latest wave that a bolt has shown as open; one more than the plan has once it was shown as finished. */
   opened = 1;
   /** The machines that last came to their bolt, or back to it, after that had closed the last wave. */
-  readonly latecomers = new Set<Course>();
+  readonly latecomers = new Set<MachineHistory>();
   /** The bolts that were seen to have closed the last wave, each with the epoch of that process. */
   readonly closers = new Map<SimProcess, number>();
   /** The latest wave in which a bolt has given it to a machine. */
@@ -92,13 +92,13 @@ export class Rollout {
   }
 
   /** Null where the machine may be a canary that nobody was told of. */
-  waveOf({ hostname }: Course): number | null {
+  waveOf({ hostname }: MachineHistory): number | null {
     const isUnknown = this.preview === null && this.plan.waves[0]?.machines.type === "canaries";
     return isUnknown ? null : waveOf(this.plan, this.canaries, this.substitutes.get(hostname) ?? hostname);
   }
 
   /** Whether the first wave needs good news of this machine. Of a lost canary that is back and its substitute, either will do. */
-  isCanary({ hostname }: Course): boolean {
+  isCanary({ hostname }: MachineHistory): boolean {
     const place = this.substitutes.get(hostname) ?? hostname;
     if (!this.canaries.includes(place)) return false;
     const substitute = [...this.substitutes].findLast(([, lost]) => lost === place)?.[0];
@@ -107,14 +107,14 @@ export class Rollout {
     return substitute === undefined || (substitute === hostname && !isBack());
   }
 
-  isFirstBoot(course: Course): boolean {
-    return course.bootedOn !== null && course.bootedOn === this.fingerprintFor(course);
+  isFirstBoot(machine: MachineHistory): boolean {
+    return machine.bootedOn !== null && machine.bootedOn === this.fingerprintFor(machine);
   }
 
   /** Whether the machine's role may lose it. */
-  mayLose(course: Course): boolean {
+  mayLose(machine: MachineHistory): boolean {
     return (
-      this.mayHaveRoles && course.role !== null && !(this.substitutes.has(course.hostname) && this.isCanary(course))
+      this.mayHaveRoles && machine.role !== null && !(this.substitutes.has(machine.hostname) && this.isCanary(machine))
     );
   }
 
@@ -140,35 +140,38 @@ export class Rollout {
   }
 
   /** Whether a machine that fell silent then may have a budget: it had baked, or its wave is neither the first nor small. */
-  mayHaveBudget(course: Course, silentUs: number): boolean {
+  mayHaveBudget(machine: MachineHistory, silentUs: number): boolean {
     if (this.plan.tolerate.hasBudgets === undefined) return false;
-    const wave = this.mayBeNewcomer(course) ? this.lastWave : (this.waveOf(course) ?? this.lastWave);
+    const wave = this.mayBeNewcomer(machine) ? this.lastWave : (this.waveOf(machine) ?? this.lastWave);
     const isLate = wave > 1 && (this.preview?.waves[wave - 1]?.machines ?? Infinity) >= stated.smallWave;
-    return isLate || this.mayLose(course) || this.mayHaveBaked(course, silentUs);
+    return isLate || this.mayLose(machine) || this.mayHaveBaked(machine, silentUs);
   }
 
   /**
    * Whether the machine may have baked by then. One that has had this catalog since an earlier candidate baked by that
    * candidate's plan, which is unknown here, so the shortest bake is assumed: two check-ins.
    */
-  mayHaveBaked(course: Course, atUs: number): boolean {
-    const { sinceUs = Infinity } = course.stints.find((one) => one.fingerprint === this.fingerprintFor(course)) ?? {};
-    const wave = sinceUs < this.startedUs ? null : this.waveOf(course);
+  mayHaveBaked(machine: MachineHistory, atUs: number): boolean {
+    const { sinceUs = Infinity } =
+      machine.runSeries.find((one) => one.fingerprint === this.fingerprintFor(machine)) ?? {};
+    const wave = sinceUs < this.startedUs ? null : this.waveOf(machine);
     return atUs - sinceUs >= bakeShare * (wave === null ? 2 * this.#scene.scenario.bolts.checkin : this.bakeUs(wave));
   }
 
-  mayBeNewcomer({ firstServedUs }: Course): boolean {
+  mayBeNewcomer({ firstServedUs }: MachineHistory): boolean {
     return firstServedUs >= this.startedUs;
   }
 
   /** Whether all that has failed on this version had been failing for a while when the machine got it. */
-  hasOnlyOldFailures(course: Course): boolean {
-    const own = course.stints.filter(({ fingerprint }) => fingerprint === this.fingerprintFor(course));
-    const before = course.stints.findLast((one) => this.#isBefore(course, one) && one.sinceUs < (own[0]?.sinceUs ?? 0));
-    const leftUs = course.stints.find((one) => one.sinceUs > (before?.sinceUs ?? 0))?.sinceUs ?? 0;
+  hasOnlyOldFailures(machine: MachineHistory): boolean {
+    const own = machine.runSeries.filter(({ fingerprint }) => fingerprint === this.fingerprintFor(machine));
+    const before = machine.runSeries.findLast(
+      (one) => this.#isBefore(machine, one) && one.sinceUs < (own[0]?.sinceUs ?? 0),
+    );
+    const leftUs = machine.runSeries.find((one) => one.sinceUs > (before?.sinceUs ?? 0))?.sinceUs ?? 0;
     const recentUs = Math.min(leftUs, this.startedUs) - 3 * this.#scene.scenario.bolts.checkin;
     // A machine that has since run an earlier candidate well has no old failures.
-    const between = course.stints.filter(({ sinceUs }) => sinceUs >= leftUs && sinceUs < (own[0]?.sinceUs ?? 0));
+    const between = machine.runSeries.filter(({ sinceUs }) => sinceUs >= leftUs && sinceUs < (own[0]?.sinceUs ?? 0));
     if (between.some(({ failingSinceUs }) => failingSinceUs === null)) return false;
     return own.every(({ everFailed }) =>
       [...everFailed].every((id) => (before?.failing.get(id) ?? Infinity) < recentUs),
@@ -180,67 +183,67 @@ export class Rollout {
    * go from the base to this version, and the harm is silence or shows in another resource. A machine on which a
    * package has failed for weeks must still count when this version breaks its service.
    */
-  isNewHarm(course: Course, { kind, shownIn }: Suffered): boolean {
-    const [before, stint] = course.stints.slice(-2);
-    const { service } = course;
-    if (before === undefined || !stint?.giving || service === null || !this.#isBefore(course, before)) return false;
-    const isSeen = service.sinceUs < stint.giving.atUs - 2 * this.#scene.scenario.bolts.checkin;
-    if (!isSeen || isBefore030(service.by.build.release) || before.everFailed.has(wholeRun) || course.hasRefused)
+  isNewHarm(machine: MachineHistory, { kind, shownIn }: Suffered): boolean {
+    const [before, series] = machine.runSeries.slice(-2);
+    const { service } = machine;
+    if (before === undefined || !series?.delivery || service === null || !this.#isBefore(machine, before)) return false;
+    const isSeen = service.sinceUs < series.delivery.atUs - 2 * this.#scene.scenario.bolts.checkin;
+    if (!isSeen || isBefore030(service.by.build.release) || before.everFailed.has(wholeRun) || machine.hasRefused)
       return false;
-    return kind === "cuts-off" || (stint.failing.has(shownIn) && !before.everFailed.has(shownIn));
+    return kind === "cuts-off" || (series.failing.has(shownIn) && !before.everFailed.has(shownIn));
   }
 
   /**
    * The resources whose failures need not count on a machine that gets this version now, and that its bolt has served
    * for `steadyUs`. Null if the bolt may not know which those are.
    */
-  oldFailuresOf(course: Course, steadyUs: number): ReadonlySet<string> | null {
-    const last = course.stints.at(-1);
-    if (last === undefined || course.stints.every(({ failedUs }) => failedUs === null)) return new Set();
-    if (steadyUs < 2 * this.#scene.scenario.bolts.checkin || course.refusingSinceUs !== null) return null;
-    if (this.wasFailing(course) === false) return new Set();
-    const isKnown = this.#isBefore(course, last) && !last.everFailed.has(wholeRun) && !course.hasRefused;
+  oldFailuresOf(machine: MachineHistory, steadyUs: number): ReadonlySet<string> | null {
+    const last = machine.runSeries.at(-1);
+    if (last === undefined || machine.runSeries.every(({ failedUs }) => failedUs === null)) return new Set();
+    if (steadyUs < 2 * this.#scene.scenario.bolts.checkin || machine.refusingSinceUs !== null) return null;
+    if (this.wasFailing(machine) === false) return new Set();
+    const isKnown = this.#isBefore(machine, last) && !last.everFailed.has(wholeRun) && !machine.hasRefused;
     return isKnown ? last.everFailed : null;
   }
 
   /** Whether these runs were of the base, or of something older. */
-  #isBefore(course: Course, { fingerprint, giving }: Stint): boolean {
-    if (fingerprint === this.fingerprintFor(course)) return false;
-    const isOfBase = [...this.bases].some((base) => fingerprintFor(base ?? null, course.hostname) === fingerprint);
-    return isOfBase || !giving?.staged || giving.staged.version < (this.preview?.base ?? 0);
+  #isBefore(machine: MachineHistory, { fingerprint, delivery }: RunSeries): boolean {
+    if (fingerprint === this.fingerprintFor(machine)) return false;
+    const isOfBase = [...this.bases].some((base) => fingerprintFor(base ?? null, machine.hostname) === fingerprint);
+    return isOfBase || !delivery?.staged || delivery.staged.version < (this.preview?.base ?? 0);
   }
 
-  fingerprintFor({ hostname }: Course): string | null {
+  fingerprintFor({ hostname }: MachineHistory): string | null {
     return fingerprintFor(this.content, hostname);
   }
 
   /** Whether it gives the machine another catalog than its base does; null if that depends on which is the base. */
-  changes(course: Course): boolean | null {
-    const own = this.fingerprintFor(course);
+  changes(machine: MachineHistory): boolean | null {
+    const own = this.fingerprintFor(machine);
     if (own === null) return false;
     const verdicts = new Set(
-      Array.from(this.bases, (base) => (base === undefined ? null : own !== fingerprintFor(base, course.hostname))),
+      Array.from(this.bases, (base) => (base === undefined ? null : own !== fingerprintFor(base, machine.hostname))),
     );
     return verdicts.size === 1 ? ([...verdicts][0] ?? null) : null;
   }
 
   /** The machine's present runs, if they are of this version's catalog. */
-  stintOf(course: Course): Stint | undefined {
-    const stint = course.stints.at(-1);
-    return stint?.fingerprint === this.fingerprintFor(course) ? stint : undefined;
+  seriesOf(machine: MachineHistory): RunSeries | undefined {
+    const series = machine.runSeries.at(-1);
+    return series?.fingerprint === this.fingerprintFor(machine) ? series : undefined;
   }
 
   /**
    * Whether the machine was failing before any unfinished version came to it; null where a bolt may see it either way,
    * since the trouble began or ended about then.
    */
-  wasFailing(course: Course): boolean | null {
-    const { stints, envoy } = course;
-    const at = stints.findLastIndex((one) => this.#isBefore(course, one));
-    const before = stints[at];
-    if (before === undefined) return this.#wouldFailOnBase(course) ? null : false;
-    const next = stints[at + 1];
-    const leftUs = Math.min(next?.giving?.atUs ?? Infinity, this.startedUs);
+  wasFailing(machine: MachineHistory): boolean | null {
+    const { runSeries, envoy } = machine;
+    const at = runSeries.findLastIndex((one) => this.#isBefore(machine, one));
+    const before = runSeries[at];
+    if (before === undefined) return this.#wouldFailOnBase(machine) ? null : false;
+    const next = runSeries[at + 1];
+    const leftUs = Math.min(next?.delivery?.atUs ?? Infinity, this.startedUs);
     const recentUs = leftUs - 3 * this.#scene.scenario.bolts.checkin;
     if ((before.failingSinceUs ?? Infinity) < recentUs && this.bases.size === 1) return true;
     // Harm that no run has shown, such as a cut network, may have made the bolt take the machine for unwell too.
@@ -254,7 +257,7 @@ export class Rollout {
   }
 
   /** For a machine that has never run the base: whether it suffers, and only what a base would have done to it too. */
-  #wouldFailOnBase({ envoy, hostname }: Course): boolean {
+  #wouldFailOnBase({ envoy, hostname }: MachineHistory): boolean {
     const resources = [...this.bases].flatMap((base) => (base && resourcesFor(base, hostname)) ?? []);
     const harms = envoy.machine.harms();
     return harms.length > 0 && harms.every(({ harm }) => resources.some((one) => harm.strikes(one, hostname)));
@@ -281,7 +284,7 @@ export class Rollout {
   }
 
   /** Whether a resume may have gone on in spite of this machine. */
-  mayBeExcused({ hostname }: Course): boolean {
+  mayBeExcused({ hostname }: MachineHistory): boolean {
     if (this.resumedUnlisted.has(hostname) && this.orders("rollout-resume").length > 0) return true;
     const mayName = ({ report: { hostnames, machines } }: SeenHalt): boolean =>
       machines > hostnames.length || hostnames.some((one) => one === hostname);
@@ -289,7 +292,7 @@ export class Rollout {
   }
 
   /** Whether a hold may have kept the machine from being judged. One that the machine has long seen end does not. */
-  mayBeHeld({ envoy, hostname }: Course): boolean {
+  mayBeHeld({ envoy, hostname }: MachineHistory): boolean {
     return (
       envoy.heldUntilUs >= Math.max(0, this.startedUs - heardUs) ||
       ordersFor(this.#scene.history, hostname, "hold").some(({ sentUs }) => sentUs > envoy.heldUntilUs)
@@ -297,9 +300,9 @@ export class Rollout {
   }
 
   /** The same, or a freeze that the publisher may have known. A later one holds the rollout instead. */
-  mayBePaused(course: Course): boolean {
-    const freezes = ordersFor(this.#scene.history, course.hostname, "freeze");
-    return this.mayBeHeld(course) || freezes.some(({ sentUs }) => sentUs < this.startedUs + publishUs);
+  mayBePaused(machine: MachineHistory): boolean {
+    const freezes = ordersFor(this.#scene.history, machine.hostname, "freeze");
+    return this.mayBeHeld(machine) || freezes.some(({ sentUs }) => sentUs < this.startedUs + publishUs);
   }
 
   /** Whether the operator was told, or has ordered, that nobody waits for this bolt. */

@@ -1,6 +1,7 @@
 /**
- * What operators are told of a rollout is true (P2): the preview of its waves, its status, and the answers to orders. R3:
- * each change that a healthy machine gets has a canary. R1: a plan is followed. R5: a publish without one is immediate.
+ * What operators are told of a rollout is true (P2): the preview of its waves, its status, and the answers to orders.
+ * R3: each change that a healthy machine gets has a canary. R1: a plan is followed. R5: a publish without one is
+ * immediate.
  */
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { Published } from "../../../src/core/protocol/policy.ts";
@@ -11,25 +12,25 @@ import type { Audit, Scene } from "../judge.ts";
 import { fingerprintFor } from "../policy/catalog-twin.ts";
 import { spareUs } from "../policy/timeouts.ts";
 import { keyOf, type Publications } from "../policy/publications.ts";
-import type { Course, Courses } from "./courses.ts";
+import type { MachineHistory, MachineRecord } from "./courses.ts";
 import { changedIds } from "./plan-twin.ts";
 import { listedMax, type Rollout } from "./rollout.ts";
-import type { RolloutJudge, Rollouts, Sight } from "./rollouts.ts";
+import type { RolloutJudge, Rollouts, RolloutView } from "./rollouts.ts";
 import type { LeftOut } from "./left-out.ts";
 
 export class Told implements RolloutJudge {
   readonly #scene: Scene;
   readonly #publications: Publications;
-  readonly #courses: Courses;
+  readonly #machines: MachineRecord;
   readonly #rollouts: Rollouts;
   readonly #leftOut: LeftOut;
   /** The rollout that each bolt has last shown as unfinished, and its wave then. */
   readonly #running = new Map<SimProcess, { readonly rollout: Rollout; readonly wave: number }>();
 
-  constructor(scene: Scene, publications: Publications, courses: Courses, rollouts: Rollouts, leftOut: LeftOut) {
+  constructor(scene: Scene, publications: Publications, machines: MachineRecord, rollouts: Rollouts, leftOut: LeftOut) {
     this.#scene = scene;
     this.#publications = publications;
-    this.#courses = courses;
+    this.#machines = machines;
     this.#rollouts = rollouts;
     this.#leftOut = leftOut;
   }
@@ -47,7 +48,7 @@ export class Told implements RolloutJudge {
       this.#scene.fail("R1", sent.to, "confirms a halt, and has only those of machines");
   }
 
-  onSight({ server, rollout, brief }: Sight): void {
+  onView({ server, rollout, brief }: RolloutView): void {
     if (brief !== undefined) return void this.#running.set(server, { rollout, wave: brief.wave });
     const last = this.#running.get(server);
     this.#running.delete(server);
@@ -103,17 +104,18 @@ export class Told implements RolloutJudge {
     // A bolt cannot compare with a base that it lacks, and warns of that.
     if (preview.lacksBase === true) return;
     for (const hostname of rollout.canaries) {
-      const course = this.#courses.named(hostname);
-      if (course !== undefined && rollout.changes(course) === false)
+      const machine = this.#machines.named(hostname);
+      if (machine !== undefined && rollout.changes(machine) === false)
         return fail("R3", `has the canary ${hostname}, which it does not change`);
     }
     if (!this.#isPlain(sent.to, sent.sentUs)) return;
     const { nowUs } = this.#scene.world.loop;
-    if (this.#courses.all().some(({ envoy }) => envoy.departures.hasAnySince(nowUs - this.#lagUs()))) return;
-    const all = this.#courses.all().filter(({ envoy }) => !envoy.mayBeForgotten());
-    const isKnown = ({ stints }: Course): boolean => (stints[0]?.sinceUs ?? Infinity) < nowUs - this.#lagUs();
-    if (!all.every((course) => isKnown(course) && rollout.changes(course) !== null)) return;
-    const changed = all.filter((course) => rollout.changes(course) === true);
+    if (this.#machines.all().some(({ envoy }) => envoy.departures.hasAnySince(nowUs - this.#lagUs()))) return;
+    const all = this.#machines.all().filter(({ envoy }) => !envoy.mayBeForgotten());
+    const isKnown = ({ runSeries }: MachineHistory): boolean =>
+      (runSeries[0]?.sinceUs ?? Infinity) < nowUs - this.#lagUs();
+    if (!all.every((machine) => isKnown(machine) && rollout.changes(machine) !== null)) return;
+    const changed = all.filter((machine) => rollout.changes(machine) === true);
     const { processes } = this.#scene.world;
     // A bolt of the earlier release cannot read a plan, and one that was admitted may have failed to store that.
     const isUnable = (one: SimProcess): boolean => one.build.isOldest || one.outline()?.phase === "unadmitted";
@@ -122,7 +124,7 @@ export class Told implements RolloutJudge {
       return fail("P2", `leaves out ${wronged.join(", ")} without a cause`);
     if (preview.unchanged !== all.length - changed.length) return fail("P2", "miscounts the unchanged machines");
     for (const [at, { machines, hostnames }] of preview.waves.entries()) {
-      const own = changed.filter((course) => rollout.waveOf(course) === at + 1).map(({ hostname }) => hostname);
+      const own = changed.filter((machine) => rollout.waveOf(machine) === at + 1).map(({ hostname }) => hostname);
       if (machines !== own.length || !hostnames.every((hostname) => own.includes(hostname)))
         return fail("P2", `has other machines in wave ${at + 1} than the plan`);
     }
@@ -130,17 +132,18 @@ export class Told implements RolloutJudge {
     if (rollout.plan.waves[0]?.machines.type !== "canaries" || base === undefined || rollout.bases.size > 1) return;
     const idsOf = (hostname: string): string[] => changedIds(base, rollout.content, hostname);
     const witnessed = new Set(rollout.canaries.flatMap(idsOf));
-    const isFit = (course: Course): boolean =>
-      this.#courses.steadyUs(course) > this.#lagUs() && course.stints.every(({ failedUs }) => failedUs === null);
+    const isFit = (machine: MachineHistory): boolean =>
+      this.#machines.steadyUs(machine) > this.#lagUs() && machine.runSeries.every(({ failedUs }) => failedUs === null);
     const unseen = changed
       .filter((one) => isFit(one) && !rollout.mayBePaused(one))
       .flatMap(({ hostname }) => idsOf(hostname).filter((id) => !witnessed.has(id)));
     if (unseen.length > 0 && preview.unwitnessed.length === 0) fail("R3", `has no canary for ${unseen[0]}`);
     // A failing machine is taken last, unless an unfinished version may have hurt it.
-    const mayBeHurt = ({ givings }: Course): boolean =>
-      [...givings.values()].some(({ staged }) => (staged?.version ?? 0) > (preview.base ?? 0));
-    const catalogsOf = (one: Course): string => `${fingerprintFor(base, one.hostname)} ${rollout.fingerprintFor(one)}`;
-    const isCanary = ({ hostname }: Course): boolean => rollout.canaries.includes(hostname);
+    const mayBeHurt = ({ deliveries }: MachineHistory): boolean =>
+      [...deliveries.values()].some(({ staged }) => (staged?.version ?? 0) > (preview.base ?? 0));
+    const catalogsOf = (one: MachineHistory): string =>
+      `${fingerprintFor(base, one.hostname)} ${rollout.fingerprintFor(one)}`;
+    const isCanary = ({ hostname }: MachineHistory): boolean => rollout.canaries.includes(hostname);
     const spare = changed.filter(
       (one) => !isCanary(one) && isFit(one) && !rollout.mayBePaused(one) && !one.envoy.build.isOldest,
     );
@@ -153,18 +156,18 @@ export class Told implements RolloutJudge {
 
   #judgeStatus(server: SimProcess, status: RolloutStatus | null, isAtEnd: boolean): void {
     this.#leftOut.judge(server, status);
-    const sight = this.#rollouts.look(server);
+    const view = this.#rollouts.look(server);
     const fail = (text: string): void => this.#scene.fail("P2", server, `the status of its rollout ${text}`);
-    if (sight === undefined)
+    if (view === undefined)
       return status?.state === "running" ? fail("has a version that it does not serve") : undefined;
-    const { rollout, brief } = sight;
+    const { rollout, brief } = view;
     if (status === null) return brief === undefined ? undefined : fail("is empty");
     if (brief === undefined && status.version !== rollout.served.version) return;
     if (status.version !== rollout.served.version || status.state !== (brief?.state ?? "finished"))
       return fail(`calls version ${status.version} ${status.state}`);
     for (const { hostname, state } of status.canaries) {
-      const course = state === "healthy" ? this.#courses.named(hostname) : undefined;
-      const hasRun = course?.stints.some(({ fingerprint }) => fingerprint === rollout.fingerprintFor(course));
+      const machine = state === "healthy" ? this.#machines.named(hostname) : undefined;
+      const hasRun = machine?.runSeries.some(({ fingerprint }) => fingerprint === rollout.fingerprintFor(machine));
       if (hasRun === false) return fail(`calls the canary ${hostname} healthy, which has not run the version`);
     }
     const passed = status.waves.findLastIndex(({ state }) => state === "passed") + 1;
@@ -183,12 +186,13 @@ export class Told implements RolloutJudge {
     if (shareKey(this.#scene.world.processes)) return;
     const named = new Set<string>(missing?.first.map(({ hostname }) => hostname));
     const isWhole = unlistedOn === undefined && named.size === (missing?.machines ?? 0);
-    for (const course of this.#courses.all()) {
-      const { hostname, stints } = course;
-      const isChanged = rollout.changes(course);
+    for (const machine of this.#machines.all()) {
+      const { hostname, runSeries } = machine;
+      const isChanged = rollout.changes(machine);
       if (isChanged === false && named.has(hostname)) return fail(`misses ${hostname}, which it does not change`);
-      const isOlder = (stints[0]?.sinceUs ?? Infinity) < rollout.startedUs && course.envoy.departures.forgottenUs() < 0;
-      const hasRun = stints.some(({ fingerprint }) => fingerprint === rollout.fingerprintFor(course));
+      const isOlder =
+        (runSeries[0]?.sinceUs ?? Infinity) < rollout.startedUs && machine.envoy.departures.forgottenUs() < 0;
+      const hasRun = runSeries.some(({ fingerprint }) => fingerprint === rollout.fingerprintFor(machine));
       if (isChanged === true && isOlder && !hasRun && isWhole && !named.has(hostname))
         return fail(`does not say that ${hostname} was left out`);
     }
@@ -196,15 +200,18 @@ export class Told implements RolloutJudge {
 
   /** A bolt that has seen the waves before `open` pass has had reports that count each machine which they waited for. */
   #judgeFinalCounts(server: SimProcess, rollout: Rollout, open: number): void {
-    const all = this.#courses.all();
+    const all = this.#machines.all();
     const isWhole = rollout.preview?.leftOut.length === 0 && rollout.orders("rollout-skip").length === 0;
     if (!isWhole || rollout.halts.size > 0) return;
-    const sure = all.filter((course) => this.#awaitedTurn(rollout, course) < open);
+    const sure = all.filter((machine) => this.#awaitedTurn(rollout, machine) < open);
     // A bolt that has joined or restarted since may have no reports.
     if (!sure.some(({ service }) => service?.by === server)) return;
-    const ran = all.filter((course) => course.stints.some((one) => one.fingerprint === rollout.fingerprintFor(course)));
+    const ran = all.filter((machine) =>
+      machine.runSeries.some((one) => one.fingerprint === rollout.fingerprintFor(machine)),
+    );
     for (const [at, { applied, healthy }] of (server.rolloutStatus()?.waves ?? []).entries()) {
-      const countIn = (courses: Course[]): number => courses.filter((one) => rollout.waveOf(one) === at + 1).length;
+      const countIn = (machines: MachineHistory[]): number =>
+        machines.filter((one) => rollout.waveOf(one) === at + 1).length;
       if (applied < countIn(sure) || Math.max(applied, healthy) > countIn(ran))
         return this.#scene.fail(
           "P2",
@@ -215,48 +222,48 @@ export class Told implements RolloutJudge {
   }
 
   /** The wave that had to wait for a machine which has run the version well at one process of a bolt; else Infinity. */
-  #awaitedTurn(rollout: Rollout, course: Course): number {
-    const { giving, failedUs } = rollout.stintOf(course) ?? {};
-    const served = course.service?.by.status()?.policy;
+  #awaitedTurn(rollout: Rollout, machine: MachineHistory): number {
+    const { delivery, failedUs } = rollout.seriesOf(machine) ?? {};
+    const served = machine.service?.by.status()?.policy;
     const key = keyOf(rollout.served);
-    if (giving?.staged?.key !== key || giving.isLate || failedUs !== null || !served || keyOf(served) !== key)
+    if (delivery?.staged?.key !== key || delivery.isLate || failedUs !== null || !served || keyOf(served) !== key)
       return Infinity;
-    const isSteady = this.#courses.steadyUs(course) >= this.#scene.world.loop.nowUs - giving.atUs;
+    const isSteady = this.#machines.steadyUs(machine) >= this.#scene.world.loop.nowUs - delivery.atUs;
     const isJudged =
-      rollout.changes(course) === true && !rollout.mayBeNewcomer(course) && rollout.wasFailing(course) === false;
-    return isSteady && isJudged && !rollout.mayBePaused(course) ? giving.staged.turn : Infinity;
+      rollout.changes(machine) === true && !rollout.mayBeNewcomer(machine) && rollout.wasFailing(machine) === false;
+    return isSteady && isJudged && !rollout.mayBePaused(machine) ? delivery.staged.turn : Infinity;
   }
 
   /** Bolts report with some delay, so each count lies between what was true a while ago and what is true now. */
   #judgeCounts(rollout: Rollout, { waves }: RolloutStatus, fail: (text: string) => void): void {
-    const all = this.#courses.all();
-    if (all.some((course) => rollout.changes(course) === null) || rollout.preview?.leftOut.length !== 0) return;
+    const all = this.#machines.all();
+    if (all.some((machine) => rollout.changes(machine) === null) || rollout.preview?.leftOut.length !== 0) return;
     const oldUs = this.#scene.world.loop.nowUs - this.#lagUs();
-    const changed = all.filter((course) => rollout.changes(course) === true);
-    const stints = changed.flatMap((course) => {
-      const stint = rollout.stintOf(course);
-      const served = course.service?.by.status()?.policy;
+    const changed = all.filter((machine) => rollout.changes(machine) === true);
+    const runSeries = changed.flatMap((machine) => {
+      const series = rollout.seriesOf(machine);
+      const served = machine.service?.by.status()?.policy;
       const isSure =
         (!served || keyOf(served) === keyOf(rollout.served)) &&
-        rollout.wasFailing(course) === false &&
+        rollout.wasFailing(machine) === false &&
         // The failures of a first boot may be those of the base.
-        !rollout.isFirstBoot(course) &&
-        !rollout.mayBeHeld(course) &&
-        this.#courses.steadyUs(course) > this.#lagUs();
-      return stint === undefined
+        !rollout.isFirstBoot(machine) &&
+        !rollout.mayBeHeld(machine) &&
+        this.#machines.steadyUs(machine) > this.#lagUs();
+      return series === undefined
         ? []
-        : { ...stint, isOld: isSure && Math.max(stint.sinceUs, rollout.startedUs) < oldUs };
+        : { ...series, isOld: isSure && Math.max(series.sinceUs, rollout.startedUs) < oldUs };
     });
     const sumOf = (count: "applied" | "healthy" | "failed"): number => waves.reduce((sum, one) => sum + one[count], 0);
-    const old = stints.filter(({ isOld }) => isOld).length;
+    const old = runSeries.filter(({ isOld }) => isOld).length;
     // A machine that has failed its first boot runs the base, and still counts against the version.
     const undone = changed.filter(
-      (course) => (course.envoy.machine.hasUndone || rollout.isFirstBoot(course)) && !rollout.stintOf(course),
+      (machine) => (machine.envoy.machine.hasUndone || rollout.isFirstBoot(machine)) && !rollout.seriesOf(machine),
     ).length;
-    if (sumOf("applied") < old || sumOf("applied") > stints.length + undone)
-      return fail(`counts ${sumOf("applied")} machines as applied, of ${old} to ${stints.length}`);
-    const sick = stints.filter(({ isOld, failingSinceUs }) => isOld && (failingSinceUs ?? Infinity) < oldUs).length;
-    if (sumOf("healthy") > stints.length - sick) fail("counts more machines as healthy than are");
+    if (sumOf("applied") < old || sumOf("applied") > runSeries.length + undone)
+      return fail(`counts ${sumOf("applied")} machines as applied, of ${old} to ${runSeries.length}`);
+    const sick = runSeries.filter(({ isOld, failingSinceUs }) => isOld && (failingSinceUs ?? Infinity) < oldUs).length;
+    if (sumOf("healthy") > runSeries.length - sick) fail("counts more machines as healthy than are");
     else if (sumOf("failed") < sick) fail(`counts ${sumOf("failed")} machines as failed, where ${sick} are`);
   }
 
@@ -283,15 +290,15 @@ export class Told implements RolloutJudge {
     const owners = world.envoys.map((envoy) => world.byId(envoy.placement()?.owner ?? server.id));
     // A machine that a rewind has lost is on record again once it checks in.
     const rewoundUs = history.rewinds.at(-1)?.atUs ?? -Infinity;
-    const isLost = ({ firstServedUs, service }: Course): boolean =>
+    const isLost = ({ firstServedUs, service }: MachineHistory): boolean =>
       firstServedUs <= rewoundUs && (service?.lastUs ?? 0) <= rewoundUs;
     const mayHaveForgotten =
       rewoundUs >
         Math.min(sinceUs, this.#running.get(server)?.rollout.startedUs ?? Infinity) - world.calm.settlingUs("fleet") ||
-      this.#courses.all().some(isLost);
+      this.#machines.all().some(isLost);
     const isWhole = !mayHaveForgotten && owners.every((one) => one !== undefined && isFellow(one));
     const since = { fromUs: sinceUs - world.calm.settlingUs("fleet"), toUs: Infinity };
-    const isSteady = !world.calm.had("move", since) && this.#courses.areAllPlain();
+    const isSteady = !world.calm.had("move", since) && this.#machines.areAllPlain();
     return isWhole && isSteady && world.processes.every(({ config }) => config.policyAccept === null);
   }
 }

@@ -1,12 +1,14 @@
-/** The noise that each machine has really had since it got its last version in a wave: failures, reverts and absence. */
+/**
+ * The noise that each machine has really had since it got its last version in a wave: failures, reverts and absence.
+ */
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
-import type { Course, Courses } from "./courses.ts";
+import type { MachineHistory, MachineRecord } from "./courses.ts";
 import type { Rollout } from "./rollout.ts";
-import type { RolloutJudge, Sight } from "./rollouts.ts";
+import type { RolloutJudge, RolloutView } from "./rollouts.ts";
 
 /** The longest run. */
 const runUs = 2_100_000;
@@ -36,9 +38,9 @@ export class Trial {
   #failingSinceUs = Infinity;
   #longestFailureUs = 0;
 
-  constructor(rollout: Rollout, course: Course, nowUs: number) {
+  constructor(rollout: Rollout, machine: MachineHistory, nowUs: number) {
     this.rollout = rollout;
-    this.fingerprint = rollout.fingerprintFor(course);
+    this.fingerprint = rollout.fingerprintFor(machine);
     this.givenUs = nowUs;
   }
 
@@ -91,25 +93,25 @@ export class Trials implements RolloutJudge {
   /** When a machine last began or ceased to fail, to refuse a version or to be away. Arrivals do not count. */
   lastNoiseUs = 0;
   readonly #scene: Scene;
-  readonly #courses: Courses;
+  readonly #machines: MachineRecord;
   readonly #trials = new Map<SimEnvoy, Trial>();
   readonly #lastFailures = new Map<SimEnvoy, { readonly once: string[]; readonly twice: string[] }>();
   /** The life of each agent at its last check-in. */
   readonly #heardLives = new Map<SimEnvoy, number>();
   readonly #away = new Set<SimEnvoy>();
 
-  constructor(scene: Scene, courses: Courses) {
+  constructor(scene: Scene, machines: MachineRecord) {
     this.#scene = scene;
-    this.#courses = courses;
+    this.#machines = machines;
   }
 
-  of(rollout: Rollout, course: Course): Trial | undefined {
-    const trial = this.#trials.get(course.envoy);
-    return trial?.fingerprint === rollout.fingerprintFor(course) ? trial : undefined;
+  of(rollout: Rollout, machine: MachineHistory): Trial | undefined {
+    const trial = this.#trials.get(machine.envoy);
+    return trial?.fingerprint === rollout.fingerprintFor(machine) ? trial : undefined;
   }
 
   /** Its trial of a replaced version, if it went away before it had proved that one or had heard of this one. */
-  inherited(rollout: Rollout, { envoy, askedUs }: Course): Trial | undefined {
+  inherited(rollout: Rollout, { envoy, askedUs }: MachineHistory): Trial | undefined {
     const trial = this.#trials.get(envoy);
     if (trial === undefined || trial.rollout.served.version <= (rollout.preview?.base ?? 0)) return undefined;
     const isUnheard = Math.abs(askedUs - rollout.startedUs) < 3 * this.#scene.scenario.bolts.checkin;
@@ -131,11 +133,11 @@ export class Trials implements RolloutJudge {
     }
   }
 
-  onGiven({ rollout, brief }: Sight, course: Course): void {
-    const { envoy } = course;
-    if (brief === undefined || this.of(rollout, course) !== undefined) return;
+  onGiven({ rollout, brief }: RolloutView, machine: MachineHistory): void {
+    const { envoy } = machine;
+    if (brief === undefined || this.of(rollout, machine) !== undefined) return;
     const earlier = this.#trials.get(envoy);
-    const trial = new Trial(rollout, course, this.#scene.world.loop.nowUs);
+    const trial = new Trial(rollout, machine, this.#scene.world.loop.nowUs);
     trial.oldFailures = this.#lastFailures.get(envoy)?.twice ?? [];
     if (earlier !== undefined && earlier.rollout.served.version > (brief.base ?? 0)) {
       trial.oldFailures = trial.oldFailures.filter((id) => earlier.oldFailures.includes(id));
@@ -156,12 +158,12 @@ export class Trials implements RolloutJudge {
     const { world, scenario } = this.#scene;
     const trial = this.#trials.get(envoy);
     if (request.type === "report" && reply.type === "noted") trial?.onReported(request.run.startedMs, world.loop.nowUs);
-    const course = this.#courses.of(envoy);
-    if (course === undefined || !envoy.isUp() || (reply.type !== "same" && reply.type !== "policy")) return;
+    const machine = this.#machines.of(envoy);
+    if (machine === undefined || !envoy.isUp() || (reply.type !== "same" && reply.type !== "policy")) return;
     this.#heardLives.set(envoy, envoy.life());
     if (trial === undefined || trial.hasBaked) return;
     // A bake is complete once a further run has passed, and the check-in after that has shown it.
-    const wellUs = Math.min(world.loop.nowUs - trial.wellSinceUs, this.#courses.steadyUs(course));
+    const wellUs = Math.min(world.loop.nowUs - trial.wellSinceUs, this.#machines.steadyUs(machine));
     trial.hasBaked = wellUs > longestBakeUs(trial.rollout) + 2 * scenario.bolts.checkin;
   }
 }

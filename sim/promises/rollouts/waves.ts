@@ -1,6 +1,6 @@
 /**
- * R1: a version goes to a machine only when its wave is open, and a wave opens only when the machines of the earlier
- * ones have had the version for their bake, and are well. R3: every canary is such a witness.
+ * Checks that a version goes to a machine only when its wave is open, and a wave opens only when the machines of the
+ * earlier ones have had the version for their bake, and are well (R1). R3: every canary is such a witness.
  *
  * A machine's "turn" is the wave that its bolt showed as open when it gave it the version. That is its own wave, or the
  * last one for a latecomer. A machine that had the catalog from an earlier candidate has its own wave as its turn.
@@ -12,43 +12,43 @@ import type { Scene } from "../judge.ts";
 import { acceptsFrom } from "../policy/last-word.ts";
 import { hasSteps } from "../policy/timeouts.ts";
 import { keyOf } from "../policy/publications.ts";
-import { showsIn, type Course, type Courses, type Stint } from "./courses.ts";
+import { showsIn, type MachineHistory, type MachineRecord, type RunSeries } from "./courses.ts";
 import { bakeShare, type Rollout } from "./rollout.ts";
-import type { RolloutJudge, Sight } from "./rollouts.ts";
+import type { RolloutJudge, RolloutView } from "./rollouts.ts";
 
 export class Waves implements RolloutJudge {
   readonly #scene: Scene;
-  readonly #courses: Courses;
+  readonly #machines: MachineRecord;
 
-  constructor(scene: Scene, courses: Courses) {
+  constructor(scene: Scene, machines: MachineRecord) {
     this.#scene = scene;
-    this.#courses = courses;
+    this.#machines = machines;
   }
 
-  onSight({ server, rollout, brief }: Sight): void {
+  onView({ server, rollout, brief }: RolloutView): void {
     const open = brief?.wave ?? rollout.lastWave + 1;
     if (open <= rollout.opened) return;
     rollout.opened = open;
     this.#judgeEarlier(server, rollout);
   }
 
-  onGiven(sight: Sight, course: Course): void {
-    const { server, rollout, brief, halts } = sight;
-    if (brief === undefined) return this.onSight(sight);
-    if (rollout.changes(course) !== true || course.isConfused) return;
+  onGiven(view: RolloutView, machine: MachineHistory): void {
+    const { server, rollout, brief, halts } = view;
+    if (brief === undefined) return this.onView(view);
+    if (rollout.changes(machine) !== true || machine.isConfused) return;
     const fail = (text: string): void =>
-      this.#scene.fail("R1", server, `gives ${rollout.name} to ${course.hostname} ${text}`);
-    const wave = rollout.waveOf(course) ?? 1;
-    const isCanary = rollout.canaries.includes(course.hostname) || rollout.substitutes.has(course.hostname);
-    if (halts.some(({ seenUs }) => (seenUs.get(server) ?? Infinity) < course.askedUs)) fail("while it is halted");
-    else if (isHarmed(course)) return;
+      this.#scene.fail("R1", server, `gives ${rollout.name} to ${machine.hostname} ${text}`);
+    const wave = rollout.waveOf(machine) ?? 1;
+    const isCanary = rollout.canaries.includes(machine.hostname) || rollout.substitutes.has(machine.hostname);
+    if (halts.some(({ seenUs }) => (seenUs.get(server) ?? Infinity) < machine.askedUs)) fail("while it is halted");
+    else if (isHarmed(machine)) return;
     else if (wave > brief.wave) fail(`of wave ${wave} while it shows wave ${brief.wave}`);
-    else if (isCanary || rollout.isFirstBoot(course)) return;
-    else this.#judgeTurn(sight, brief.wave, fail);
+    else if (isCanary || rollout.isFirstBoot(machine)) return;
+    else this.#judgeTurn(view, brief.wave, fail);
   }
 
   /** Nobody waits for a bolt that is left out, nor for one that gives the version in a wave which has passed. */
-  #judgeTurn({ server, rollout }: Sight, turn: number, fail: (text: string) => void): void {
+  #judgeTurn({ server, rollout }: RolloutView, turn: number, fail: (text: string) => void): void {
     rollout.given = Math.max(rollout.given, turn);
     if (turn === rollout.lastWave) return;
     if (rollout.preview?.leftOut.includes(server.name) === true) fail("before the last wave, though it is left out");
@@ -62,101 +62,102 @@ export class Waves implements RolloutJudge {
     const fail = (promise: "R1" | "R3", why: string): void =>
       this.#scene.fail(promise, server, `${what} ${rollout.name}, although ${why}`);
     const troubles = new Map<number, string[]>();
-    for (const course of this.#courses.all()) {
-      if (course.isConfused || rollout.changes(course) !== true) continue;
-      const stint = rollout.stintOf(course);
-      const isCanary = rollout.isCanary(course);
-      if (stint === undefined) {
-        if (isCanary && !this.#hasRun(rollout, course) && !rollout.mayBeExcused(course))
-          fail("R3", `its canary ${course.hostname} has not run it`);
-        else if (this.#isPassedBy(rollout, course) && !rollout.mayBePaused(course)) {
-          if (this.#hasClone(course.service?.by)) this.#scene.excuse("clone-passes-wave", [course.envoy]);
-          else fail("R1", `${course.hostname} was online and has not got it`);
+    for (const machine of this.#machines.all()) {
+      if (machine.isConfused || rollout.changes(machine) !== true) continue;
+      const series = rollout.seriesOf(machine);
+      const isCanary = rollout.isCanary(machine);
+      if (series === undefined) {
+        if (isCanary && !this.#hasRun(rollout, machine) && !rollout.mayBeExcused(machine))
+          fail("R3", `its canary ${machine.hostname} has not run it`);
+        else if (this.#isPassedBy(rollout, machine) && !rollout.mayBePaused(machine)) {
+          if (this.#hasClone(machine.service?.by)) this.#scene.excuse("clone-passes-wave", [machine.envoy]);
+          else fail("R1", `${machine.hostname} was online and has not got it`);
         }
         continue;
       }
-      const turn = isCanary ? 1 : this.#turnOf(rollout, course, stint);
-      const why = turn < rollout.opened ? this.#whyNoGoodNews(rollout, course, stint, turn) : null;
-      if (why === null || !this.#isAwaited(rollout, course, stint, turn)) continue;
-      const excuse = isCanary ? null : this.#whyUnwatched(rollout, course, stint);
+      const turn = isCanary ? 1 : this.#turnOf(rollout, machine, series);
+      const why = turn < rollout.opened ? this.#whyNoGoodNews(rollout, machine, series, turn) : null;
+      if (why === null || !this.#isAwaited(rollout, machine, series, turn)) continue;
+      const excuse = isCanary ? null : this.#whyUnwatched(rollout, machine, series);
       // A latecomer counts against the tolerance of its own wave.
-      const wave = isCanary ? turn : (rollout.waveOf(course) ?? turn);
-      if (excuse === null) append(troubles, wave, `${course.hostname} of wave ${turn} ${why}`);
-      else if (excuse !== "ordered") this.#scene.excuse(excuse, [course.envoy]);
+      const wave = isCanary ? turn : (rollout.waveOf(machine) ?? turn);
+      if (excuse === null) append(troubles, wave, `${machine.hostname} of wave ${turn} ${why}`);
+      else if (excuse !== "ordered") this.#scene.excuse(excuse, [machine.envoy]);
     }
     for (const [wave, [first, ...more]] of troubles)
       if (more.length >= rollout.tolerated(wave)) fail("R1", `${first}${more.length > 0 ? ", like others" : ""}`);
   }
 
   /** Whether a wave needs good news of this machine. Halts judges whether the silent ones are few enough. */
-  #isAwaited(rollout: Rollout, course: Course, { sinceUs, giving }: Stint, turn: number): boolean {
-    const hasNewHarm = course.envoy.machine.harms().some((harm) => rollout.isNewHarm(course, harm));
-    if (rollout.mayBeExcused(course) || (rollout.wasFailing(course) !== false && !hasNewHarm)) return false;
-    if (rollout.isCanary(course)) return true;
-    if (rollout.isFirstBoot(course)) return false;
-    if (rollout.mayBeHeld(course) || (turn === rollout.lastWave && rollout.mayBeNewcomer(course))) return false;
-    const wasSilent = this.#courses.steadyUs(course) < this.#scene.world.loop.nowUs - (giving?.atUs ?? sinceUs);
-    return !wasSilent || !rollout.mayHaveBudget(course, sinceUs);
+  #isAwaited(rollout: Rollout, machine: MachineHistory, { sinceUs, delivery }: RunSeries, turn: number): boolean {
+    const hasNewHarm = machine.envoy.machine.harms().some((harm) => rollout.isNewHarm(machine, harm));
+    if (rollout.mayBeExcused(machine) || (rollout.wasFailing(machine) !== false && !hasNewHarm)) return false;
+    if (rollout.isCanary(machine)) return true;
+    if (rollout.isFirstBoot(machine)) return false;
+    if (rollout.mayBeHeld(machine) || (turn === rollout.lastWave && rollout.mayBeNewcomer(machine))) return false;
+    const wasSilent = this.#machines.steadyUs(machine) < this.#scene.world.loop.nowUs - (delivery?.atUs ?? sinceUs);
+    return !wasSilent || !rollout.mayHaveBudget(machine, sinceUs);
   }
 
-  #turnOf(rollout: Rollout, course: Course, { giving }: Stint): number {
-    if (!giving?.staged) return Infinity;
-    if (giving.staged.key === keyOf(rollout.served))
-      return Math.max(giving.staged.turn, rollout.waveOf(course) ?? Infinity);
-    const isInherited = giving.atUs < rollout.startedUs && !rollout.mayBeLeftOut(giving.by);
-    return (isInherited ? rollout.waveOf(course) : null) ?? Infinity;
+  #turnOf(rollout: Rollout, machine: MachineHistory, { delivery }: RunSeries): number {
+    if (!delivery?.staged) return Infinity;
+    if (delivery.staged.key === keyOf(rollout.served))
+      return Math.max(delivery.staged.turn, rollout.waveOf(machine) ?? Infinity);
+    const isInherited = delivery.atUs < rollout.startedUs && !rollout.mayBeLeftOut(delivery.by);
+    return (isInherited ? rollout.waveOf(machine) : null) ?? Infinity;
   }
 
-  #whyNoGoodNews(rollout: Rollout, course: Course, stint: Stint, turn: number): string | null {
-    const { sinceUs, fingerprint } = stint;
-    const bakeUs = bakeShare * Math.min(rollout.bakeUs(turn), rollout.bakeUs(rollout.waveOf(course) ?? 1));
+  #whyNoGoodNews(rollout: Rollout, machine: MachineHistory, series: RunSeries, turn: number): string | null {
+    const { sinceUs, fingerprint } = series;
+    const bakeUs = bakeShare * Math.min(rollout.bakeUs(turn), rollout.bakeUs(rollout.waveOf(machine) ?? 1));
     const hadUs = this.#scene.world.loop.nowUs - sinceUs;
     // A revert, a push or a downgraded bolt may have put it back after a whole bake, which need not be repeated. R4 judges that.
     const mayBePutBack =
-      course.hasRefused || rollout.orders("push").length > 0 || hasSteps(this.#scene.history, "downgrade");
+      machine.hasRefused || rollout.orders("push").length > 0 || hasSteps(this.#scene.history, "downgrade");
     const hasBaked =
       mayBePutBack &&
-      course.stints.some((one, at) => {
+      machine.runSeries.some((one, at) => {
         const bakedUs = Math.max(one.sinceUs, rollout.startedUs) + bakeUs;
         return (
           one.fingerprint === fingerprint &&
           one.failingSinceUs === null &&
-          (course.stints[at + 1]?.sinceUs ?? 0) >= bakedUs
+          (machine.runSeries[at + 1]?.sinceUs ?? 0) >= bakedUs
         );
       });
     if (hadUs < bakeUs && !hasBaked) return `has had it for only ${Math.round(hadUs / 1e6)}s`;
-    const harm = course.envoy.machine.harms().find((one) => one.sinceUs < sinceUs + bakeUs && showsIn(stint, one));
+    const harm = machine.envoy.machine.harms().find((one) => one.sinceUs < sinceUs + bakeUs && showsIn(series, one));
     return harm === undefined ? null : `suffers the harm ${harm.kind} within its bake`;
   }
 
-  #hasRun(rollout: Rollout, course: Course): boolean {
-    return course.stints.some(({ fingerprint }) => fingerprint === rollout.fingerprintFor(course));
+  #hasRun(rollout: Rollout, machine: MachineHistory): boolean {
+    return machine.runSeries.some(({ fingerprint }) => fingerprint === rollout.fingerprintFor(machine));
   }
 
   /** Whether a machine of a passed wave was left without the version, though its bolt has served it all the time. */
-  #isPassedBy(rollout: Rollout, course: Course): boolean {
+  #isPassedBy(rollout: Rollout, machine: MachineHistory): boolean {
     const { world, scenario } = this.#scene;
-    const server = course.service?.by;
-    const isSteady = this.#courses.steadyUs(course) > world.loop.nowUs - rollout.startedUs + 3 * scenario.bolts.checkin;
-    if (server === undefined || !isSteady || (rollout.waveOf(course) ?? Infinity) >= rollout.opened) return false;
+    const server = machine.service?.by;
+    const isSteady =
+      this.#machines.steadyUs(machine) > world.loop.nowUs - rollout.startedUs + 3 * scenario.bolts.checkin;
+    if (server === undefined || !isSteady || (rollout.waveOf(machine) ?? Infinity) >= rollout.opened) return false;
     const served = server.status()?.policy;
     if (!served || keyOf(served) !== keyOf(rollout.served) || this.#mayBePassedOver(rollout, server)) return false;
-    return !course.givings.has(rollout.fingerprintFor(course) ?? "") && rollout.wasFailing(course) === false;
+    return !machine.deliveries.has(rollout.fingerprintFor(machine) ?? "") && rollout.wasFailing(machine) === false;
   }
 
   /** Why no bolt need answer for a machine; null if one has to. */
-  #whyUnwatched(rollout: Rollout, course: Course, { giving }: Stint): LimitationId | "ordered" | null {
-    if (giving === undefined || rollout.mayBeLeftOut(giving.by)) return "ordered";
-    if (course.service !== null && rollout.mayBeLeftOut(course.service.by)) return "ordered";
-    if (this.#hasClone(giving.by)) return "clone-passes-wave";
+  #whyUnwatched(rollout: Rollout, machine: MachineHistory, { delivery }: RunSeries): LimitationId | "ordered" | null {
+    if (delivery === undefined || rollout.mayBeLeftOut(delivery.by)) return "ordered";
+    if (machine.service !== null && rollout.mayBeLeftOut(machine.service.by)) return "ordered";
+    if (this.#hasClone(delivery.by)) return "clone-passes-wave";
     const rewinds = this.#scene.history.rewinds.filter(
-      ({ server, atUs }) => server === giving.by && atUs >= giving.atUs,
+      ({ server, atUs }) => server === delivery.by && atUs >= delivery.atUs,
     );
     if (rewinds.some(({ isTold, signEpoch }) => isTold !== true && signEpoch === undefined)) return "wave-forgotten";
     // A bolt that can tell that it has forgotten halts the rollout, until an operator resumes it or publishes anew.
     if (rewinds.some(({ atUs }) => atUs < rollout.startedUs || rollout.orders("rollout-resume").length > 0))
       return "ordered";
-    return giving.isLate ? "late-machine-not-baked" : null;
+    return delivery.isLate ? "late-machine-not-baked" : null;
   }
 
   /** Whether others may have gone on without this bolt. */
@@ -190,14 +191,14 @@ export class Waves implements RolloutJudge {
 }
 
 /** A machine that an unfinished version has harmed gets the next one first, since that may be the fix. */
-export function isHarmed({ stints, envoy }: Course): boolean {
+export function isHarmed({ runSeries, envoy }: MachineHistory): boolean {
   const restarts = envoy.machine.suffers("restarts");
   // One that has taken it back runs the catalog before, and fails by saying so.
-  const isBack = envoy.machine.hasUndone && (stints.at(-1)?.failedUs ?? null) !== null;
-  return stints
+  const isBack = envoy.machine.hasUndone && (runSeries.at(-1)?.failedUs ?? null) !== null;
+  return runSeries
     .slice(-2)
     .some(
-      ({ giving, failedUs, wasHarmed }) =>
-        Boolean(giving?.staged) && (restarts || wasHarmed || isBack || failedUs !== null),
+      ({ delivery, failedUs, wasHarmed }) =>
+        Boolean(delivery?.staged) && (restarts || wasHarmed || isBack || failedUs !== null),
     );
 }

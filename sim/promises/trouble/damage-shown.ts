@@ -1,4 +1,7 @@
-/** P10 for damage: what a disk has lost, and a certificate that ends, show in time, and nothing shows without a cause. */
+/**
+ * Checks that damage shows (P10): what a disk has lost, and a certificate that ends, show in time, and nothing shows
+ * without a cause.
+ */
 import type { Input } from "../../../src/core/bolt/machine.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import { epochMs } from "../../world/clock.ts";
@@ -78,20 +81,20 @@ export class DamageShown {
   }
 
   /** Whether it must have read its disk since the last rot. An answer may wait for a slow disk or a standby. */
-  #hasRead(server: SimProcess, { around }: Look): boolean {
+  #hasRead(server: SimProcess, { environment }: Look): boolean {
     const checked = this.#checked.get(server.name);
-    const isChecked = checked?.epoch === server.epoch() && around.nowUs - checked.atUs > lookUs;
-    return isChecked || around.calm.steadyForUs() > readingUs;
+    const isChecked = checked?.epoch === server.epoch() && environment.nowUs - checked.atUs > lookUs;
+    return isChecked || environment.calm.steadyForUs() > readingUs;
   }
 
   #judgeDatabase(look: Look): void {
-    const { server, status, around } = look;
+    const { server, status, environment } = look;
     const { disk } = server;
     const tail = this.#tails.get(server.name);
     if (tail?.isShort === true && tail.restores === disk.restores)
       expectCheck(look, "acknowledged writes", "its disk has lost acknowledged writes", "failed");
-    else if (!around.struck.excuses("lost writes", [server])) expectNoCheck(look, "acknowledged writes");
-    if (!around.struck.excuses("rot", [server])) expectNoCheck(look, "run history");
+    else if (!environment.struck.excuses("lost writes", [server])) expectNoCheck(look, "acknowledged writes");
+    if (!environment.struck.excuses("rot", [server])) expectNoCheck(look, "run history");
     const isRead = this.#hasRead(server, look);
     if (disk.isDamaged && isRead) expectCheck(look, "database", "its database has rotted", "failed");
     else if (!disk.isDamaged && !disk.hasRottenRecords && status.lostDatabase === undefined)
@@ -102,13 +105,13 @@ export class DamageShown {
   }
 
   #judgeCertificate(look: Look): void {
-    const { server, around } = look;
+    const { server, environment } = look;
     const ending = this.#endings.get(server.name);
-    if (ending === undefined || (ending.until ?? Infinity) === around.nowUs) return;
+    if (ending === undefined || (ending.until ?? Infinity) === environment.nowUs) return;
     const check = ending.of === "ca" ? "CA certificate" : "certificate";
-    if (ending.renews || (ending.until ?? Infinity) < around.nowUs) {
-      const isLooked = Math.min(around.clocksSteadyUs(), around.unchangedUs(server)) > lookUs;
-      if (isLooked && !around.struck.excuses("set clock", [server])) expectNoCheck(look, check);
+    if (ending.renews || (ending.until ?? Infinity) < environment.nowUs) {
+      const isLooked = Math.min(environment.clocksSteadyUs(), environment.unchangedUs(server)) > lookUs;
+      if (isLooked && !environment.struck.excuses("set clock", [server])) expectNoCheck(look, check);
       return;
     }
     const leftMs = epochMs + (ending.at + ending.after) / 1_000 - server.wallMs();

@@ -1,4 +1,4 @@
-/** P10 for disks that fail or hang, and for lost databases. */
+/** Checks disks that fail or hang, and lost databases (P10). */
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import { soundDisk, type DiskReport } from "../../../src/core/protocol/disk.ts";
@@ -46,40 +46,41 @@ export class DisksShown {
   }
 
   judge(look: Look, world: SimWorld): void {
-    const { server, status, around } = look;
+    const { server, status, environment } = look;
     const { failedUs = null, waiting = null } = this.#disks[server.index] ?? {};
     // With `sync: one` a commit may be on the disk, and wait only for the standby.
     const isUnsettled = waiting?.settled === server.disk.settled() && server.disk.unsynced() > 0;
-    const isHanging = isUnsettled && around.nowUs - waiting.sinceUs > hungUs;
+    const isHanging = isUnsettled && environment.nowUs - waiting.sinceUs > hungUs;
     if (failedUs !== null) expectCheck(look, "disk", "a write has failed", "failed");
     else if (isHanging) expectCheck(look, "disk", "a write has waited for more than 10 s", "failed");
-    else if (!around.wasHeldUp(server.id) || around.judgesAtRest("P10 a disk that has recovered is ok"))
+    else if (!environment.wasHeldUp(server.id) || environment.judgesAtRest("P10 a disk that has recovered is ok"))
       expectNoCheck(look, "disk");
     for (const { id, name, marks, linkUp } of status.bolts) {
-      const peer = id === server.id || around.withKey(id).length > 1 ? undefined : world.byId(id);
+      const peer = id === server.id || environment.withKey(id).length > 1 ? undefined : world.byId(id);
       const sinceUs = peer?.isUp() === true ? (this.#disks[peer.index]?.failedUs ?? null) : null;
-      if (sinceUs === null || linkUp !== true || around.fellowOf(server, id) === null) continue;
+      if (sinceUs === null || linkUp !== true || environment.fellowOf(server, id) === null) continue;
       // A stream that is being lost, or has just come back, has not carried the news yet.
-      const isKnown = Math.min(around.nowUs - sinceUs, around.calm.steadyForUs()) > 30_000_000 + around.heartbeatUs();
+      const isKnown =
+        Math.min(environment.nowUs - sinceUs, environment.calm.steadyForUs()) > 30_000_000 + environment.heartbeatUs();
       if (isKnown)
         look.expect(marks.includes("disk failed"), () => `does not show that the disk of ${name} has failed`);
     }
     for (const bolt of status.bolts) if (bolt.id !== server.id) this.#judgePeer(look, world, bolt);
     if (status.lostDatabase !== undefined) {
       expectCheck(look, "database", "its database is lost", "failed");
-      look.expect(around.mayHaveTwoHistories(server.id), () => "calls a database lost that is not");
+      look.expect(environment.mayHaveTwoHistories(server.id), () => "calls a database lost that is not");
     } else if (status.phase !== "member" && status.phase !== "standalone") expectCheck(look, "phase", status.phase);
   }
 
   /** A linked bolt learns of a disk that hangs or is damaged, and of its recovery. */
   #judgePeer(look: Look, world: SimWorld, { id, name, linkUp }: BoltReport): void {
-    const { server, around } = look;
+    const { server, environment } = look;
     const check = `disk of ${name}` as const;
-    const isDamaged = around.struck.excuses("damage", [{ id }]);
-    const hasCause = isDamaged || around.wasHeldUp(id);
+    const isDamaged = environment.struck.excuses("damage", [{ id }]);
+    const hasCause = isDamaged || environment.wasHeldUp(id);
     if (linkUp !== true || !hasCause) return expectNoCheck(look, check);
-    const peer = around.withKey(id).length > 1 ? undefined : world.byId(id);
-    if (peer === undefined || around.fellowOf(server, id) === null) return;
+    const peer = environment.withKey(id).length > 1 ? undefined : world.byId(id);
+    if (peer === undefined || environment.fellowOf(server, id) === null) return;
     const disk = this.#disks[peer.index];
     if (disk === undefined) return;
     const { streamLossPerMillion, streamCorruptPerMillion, badMemoryPerMillion } = world.conditions.link(
@@ -88,7 +89,7 @@ export class DisksShown {
     );
     if (streamLossPerMillion + streamCorruptPerMillion + badMemoryPerMillion > 0) return;
     const sentUs = Math.max(disk.reportedUs, disk.linkedUs.get(server.id) ?? 0);
-    if (Math.min(around.nowUs - sentUs, around.calm.steadyForUs()) <= 2_000_000 + around.delayUs) return;
+    if (Math.min(environment.nowUs - sentUs, environment.calm.steadyForUs()) <= 2_000_000 + environment.delayUs) return;
     const [trouble] = disk.report.damagedCopies.includes(server.id) ? ["copy-damaged"] : disk.report.states;
     if (trouble === undefined) expectNoCheck(look, check);
     else

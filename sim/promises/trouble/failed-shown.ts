@@ -1,6 +1,6 @@
 /**
- * P10 for ephemeral machines that fail and go (EP-111). Once such a machine is forgotten, its bolt and all its fellows
- * warn of it. No bolt counts a machine that ran well, that was never forgotten, or that is back.
+ * Checks ephemeral machines that fail and go (P10; EP-111). Once such a machine is forgotten, its bolt and all its
+ * fellows warn of it. No bolt counts a machine that ran well, that was never forgotten, or that is back.
  */
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import { tokenPatternOf } from "../../../src/core/pattern/ephemeral.ts";
@@ -59,7 +59,10 @@ export class FailedShown {
     const shown = new Map(look.status.failedAndGone?.map((one) => [tokenPatternOf(one.last.hostname), one.machines]));
     if (shown.size === 0) expectNoCheck(look, check);
     else expectCheck(look, check, "machines have failed and are gone");
-    if (shown.size + this.#machines.size === 0 || !look.around.judgesAtRest("P10 machines that failed and went show"))
+    if (
+      shown.size + this.#machines.size === 0 ||
+      !look.environment.judgesAtRest("P10 machines that failed and went show")
+    )
       return;
     const all = [...this.#machines.values()];
     const patterns = new Set([...shown.keys(), ...all.map(({ pattern }) => pattern)]);
@@ -77,17 +80,18 @@ export class FailedShown {
   }
 
   #isDue(look: Look, { envoy, last, askedUs }: Machine): boolean {
-    const { server, around } = look;
+    const { server, environment } = look;
     if (last?.hasFailed !== true || envoy.bannedUs !== Infinity || this.#scene.world.installer !== null) return false;
     const { by, atUs } = last;
     const forgottenUs = envoy.departures.forgottenUs(by.id);
-    if (forgottenUs < askedUs || !hasSpread(look, forgottenUs) || around.nowUs - forgottenUs > lastsUs) return false;
+    if (forgottenUs < askedUs || !hasSpread(look, forgottenUs) || environment.nowUs - forgottenUs > lastsUs)
+      return false;
     return (
-      (by === server || around.fellowOf(server, by.id)?.peer === by) &&
-      around.calm.wasLeftAlone(by.name, { fromUs: forgottenUs, toUs: forgottenUs + 1_000_000 }) &&
-      !around.calm.had("move", { fromUs: atUs, toUs: forgottenUs }) &&
-      !around.mayHaveTwoHistories(by.id, server.id) &&
-      !around.struck.excuses("clock", [by])
+      (by === server || environment.fellowOf(server, by.id)?.peer === by) &&
+      environment.calm.wasLeftAlone(by.name, { fromUs: forgottenUs, toUs: forgottenUs + 1_000_000 }) &&
+      !environment.calm.had("move", { fromUs: atUs, toUs: forgottenUs }) &&
+      !environment.mayHaveTwoHistories(by.id, server.id) &&
+      !environment.struck.excuses("clock", [by])
     );
   }
 }
@@ -97,14 +101,14 @@ function hasFailed({ run }: Extract<AgentRequest, { type: "report" }>): boolean 
 }
 
 /** Whether all bolts have had the time to hear of what happened then. */
-function hasSpread({ around }: Look, atUs: number): boolean {
-  return around.nowUs - atUs > around.heartbeatUs() + 10_000_000;
+function hasSpread({ environment }: Look, atUs: number): boolean {
+  return environment.nowUs - atUs > environment.heartbeatUs() + 10_000_000;
 }
 
 function mayCount(look: Look, { envoy, last, backUs }: Machine, by: SimProcess): boolean {
   const forgottenUs = envoy.departures.forgottenUs(by.id);
   if (forgottenUs < 0) return false;
-  if (look.around.mayHaveTwoHistories(by.id)) return true;
+  if (look.environment.mayHaveTwoHistories(by.id)) return true;
   const wellUs = last?.by === by && !last.hasFailed ? last.atUs : Infinity;
   const returnedUs = backUs.get(by) ?? -1;
   return !hasSpread(look, Math.min(wellUs, returnedUs > forgottenUs ? returnedUs : Infinity));

@@ -1,4 +1,7 @@
-/** P10 for groups of ephemeral machines: a bolt warns of exactly those with machines there and no token that will last. */
+/**
+ * Checks groups of ephemeral machines (P10): a bolt warns of exactly those with machines there and no token that will
+ * last.
+ */
 import type { Finding } from "../../../src/adapters/status/finding.ts";
 import { isEphemeralPattern, withoutTag } from "../../../src/core/pattern/ephemeral.ts";
 import type { SentRequest } from "../history.ts";
@@ -27,20 +30,20 @@ export class GroupsShown {
     this.#hasGroups ||= request.type === "token-create" && isEphemeralPattern(request.pattern);
   }
 
-  judge({ server, status, problems, around, expect }: Look, scene: Scene): void {
+  judge({ server, status, problems, environment, expect }: Look, scene: Scene): void {
     if (!this.#hasGroups || !server.isServing()) return;
-    if (!around.judgesAtRest("P10 the tokens of groups are watched")) return this.#wrongSinceUs.clear();
+    if (!environment.judgesAtRest("P10 the tokens of groups are watched")) return this.#wrongSinceUs.clear();
     const { named, isCut } = groupsIn(problems.get("enrollment tokens"));
     for (const [group, prospect] of groupProspects({ scene, server, status })) {
       const key = `${server.name} ${group}`;
       const warns = named.includes(group);
       const isRight = prospect === "no token that will last" ? warns || isCut : !warns;
-      const sinceUs = this.#wrongSinceUs.get(key) ?? around.nowUs;
+      const sinceUs = this.#wrongSinceUs.get(key) ?? environment.nowUs;
       this.#wrongSinceUs.delete(key);
       if (!scene.judges("P10 a bolt knows the tokens of a group", prospect !== "unsure") || isRight) continue;
       this.#wrongSinceUs.set(key, sinceUs);
       const text = `${warns ? "warns" : "does not warn"} of the group ${group}, which has ${prospect}`;
-      expect(around.nowUs - sinceUs < lagUs, () => text);
+      expect(environment.nowUs - sinceUs < lagUs, () => text);
     }
   }
 }

@@ -1,4 +1,4 @@
-/** The judges of P1 and P10, and of upgrades of agents. */
+/** The judges of refusals and dry runs (P1), of trouble that has to show (P10), and of upgrades of agents. */
 import type { Judge, Scene } from "../judge.ts";
 import { keptWarnings } from "./kept-warnings.ts";
 import { NoChange } from "./no-change.ts";

@@ -1,4 +1,7 @@
-/** P10 for warnings that a bolt stores: a restart neither ends that of a broken journal, nor brings an ended one back. */
+/**
+ * Checks warnings that a bolt stores (P10): a restart neither ends that of a broken journal, nor brings an ended one
+ * back.
+ */
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";

@@ -4,14 +4,14 @@ import type { Finding } from "../../../src/adapters/status/finding.ts";
 import type { StatusReport } from "../../../src/core/protocol/status.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { History } from "../history.ts";
-import type { Surroundings } from "./surroundings.ts";
+import type { Environment } from "./environment.ts";
 
 export interface Look {
   readonly server: SimProcess;
   readonly status: StatusReport;
   /** The checks that are not ok, by name. */
   readonly problems: ReadonlyMap<string, Finding>;
-  readonly around: Surroundings;
+  readonly environment: Environment;
   readonly history: History;
   /** Reports a broken promise unless `holds`. The text is made only then. */
   readonly expect: (holds: boolean, text: () => string) => void;

@@ -1,5 +1,5 @@
 /**
- * The judge of P1: what was refused, or was a dry run, changed nothing, at any bolt. And a dry run answers as the order
+ * Checks that what was refused, or was a dry run, changed nothing at any bolt (P1). And a dry run answers as the order
  * does that follows it, unless something came between them. It knows no kind of order, so it holds for all.
  */
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";

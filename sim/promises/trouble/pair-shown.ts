@@ -1,4 +1,6 @@
-/** P10 for a primary and its standby: their link, the state and the age of the copy, and writes that wait for it. */
+/**
+ * Checks a primary and its standby (P10): their link, the state and the age of the copy, and writes that wait for it.
+ */
 import type { Effect, Input, Ticket } from "../../../src/core/bolt/machine.ts";
 import type { PrimaryReport } from "../../../src/core/protocol/pair.ts";
 import { orderIn } from "../../world/orders.ts";
@@ -36,22 +38,22 @@ export class PairShown {
 
   /** Writes that have waited for the standby for five seconds are shown, and only these. */
   #judgeStall(look: Look): void {
-    const { server, status, around } = look;
+    const { server, status, environment } = look;
     const sending = status.pair?.sending ?? null;
     const writes = this.#writes.get(server);
     if (sending === null || writes === undefined) return;
-    const [sinceUs = around.nowUs] = writes.values();
-    const waitedUs = around.nowUs - sinceUs;
+    const [sinceUs = environment.nowUs] = writes.values();
+    const waitedUs = environment.nowUs - sinceUs;
     const isStalled = sending.stalledSinceMs !== null;
     look.expect(!isStalled || waitedUs > stallUs.least, () => "says that writes wait for the standby, and none does");
-    if (Math.min(waitedUs, around.unchangedUs(server)) < stallUs.most || around.wasHeldUp(server.id)) return;
+    if (Math.min(waitedUs, environment.unchangedUs(server)) < stallUs.most || environment.wasHeldUp(server.id)) return;
     look.expect(isStalled, () => `does not say that a write has waited for the standby for ${waitedUs / 1e6} s`);
     expectCheck(look, "copy", "writes wait for the standby", "failed");
   }
 }
 
 function judgePair(look: Look, world: SimWorld): void {
-  const { server, status, around } = look;
+  const { server, status, environment } = look;
   const { standby = null, primaries = [] } = status.pair ?? {};
   const named = server.config.peers?.standby ?? null;
   look.expect((standby === null) === (named === null), () => `shows the standby ${standby?.name}, and has ${named}`);
@@ -62,12 +64,12 @@ function judgePair(look: Look, world: SimWorld): void {
   for (const [role, { name, bolt, state }] of partners) {
     const check = `${role} ${name}` as const;
     const isLinked = status.bolts.some(({ id, linkUp }) => id === bolt && linkUp === true);
-    if (!isLinked && (bolt === null || !around.isNewTo(server, bolt)))
+    if (!isLinked && (bolt === null || !environment.isNewTo(server, bolt)))
       expectCheck(look, check, `${name} cannot be reached`);
     const fellow =
-      bolt === null || !around.judgesAtRest("P10 a healthy pair is shown as healthy")
+      bolt === null || !environment.judgesAtRest("P10 a healthy pair is shown as healthy")
         ? null
-        : around.fellowOf(server, bolt);
+        : environment.fellowOf(server, bolt);
     if (fellow === null || state !== "paired") continue;
     expectNoCheck(look, check);
     if (mayHaveDiverged(look, fellow.peer) || (role === "standby" && mayHaveOverrunLog(server))) continue;
@@ -76,7 +78,7 @@ function judgePair(look: Look, world: SimWorld): void {
   }
   for (const primary of primaries) judgeAge(look, primary);
   const keeper = standby?.state === "paired" && standby.bolt !== null ? world.byId(standby.bolt) : undefined;
-  if (keeper !== undefined && around.withKey(keeper.id).length === 1) judgeLag(look, keeper);
+  if (keeper !== undefined && environment.withKey(keeper.id).length === 1) judgeLag(look, keeper);
 }
 
 /**
@@ -91,24 +93,24 @@ function mayHaveOverrunLog(primary: SimProcess): boolean {
 
 /** A write that the standby has not got for a minute is a warning. */
 function judgeLag(look: Look, standby: SimProcess): void {
-  const { server, around, history } = look;
-  const offUs = standby.isUp() && !standby.isPaused() ? 0 : around.unchangedUs(standby);
+  const { server, environment, history } = look;
+  const offUs = standby.isUp() && !standby.isPaused() ? 0 : environment.unchangedUs(standby);
   // The earlier release takes the lag from its wall clock.
-  const steadyUs = server.build.isOldest ? around.clocksSteadyUs() - 31_000_000 : Infinity;
-  const spanUs = Math.min(offUs, around.unchangedUs(server), steadyUs);
+  const steadyUs = server.build.isOldest ? environment.clocksSteadyUs() - 31_000_000 : Infinity;
+  const spanUs = Math.min(offUs, environment.unchangedUs(server), steadyUs);
   if (spanUs < lagUs) return;
   const isBehind = history.requests.some((sent) => {
-    const agoUs = around.nowUs - (sent.answeredUs ?? Infinity);
+    const agoUs = environment.nowUs - (sent.answeredUs ?? Infinity);
     const isWritten = sent.to === server && orderIn(sent.request)?.dryRun === false && outcomeOf(sent) === "confirmed";
-    return isWritten && agoUs > lagUs && around.nowUs - sent.sentUs < spanUs;
+    return isWritten && agoUs > lagUs && environment.nowUs - sent.sentUs < spanUs;
   });
   if (isBehind) expectCheck(look, "copy", "the standby has lacked a write for more than a minute");
 }
 
 /** The warning of one hostname at both servers ends when the wrong machine is removed. */
-function judgeConflicts({ status, around, history, expect }: Look, world: SimWorld): void {
+function judgeConflicts({ status, environment, history, expect }: Look, world: SimWorld): void {
   const conflicts = status.pair?.conflicts ?? [];
-  if (conflicts.length === 0 || !around.judgesAtRest("P10 a conflict in a pair is real")) return;
+  if (conflicts.length === 0 || !environment.judgesAtRest("P10 a conflict in a pair is real")) return;
   if (!history.requests.some((sent) => sent.request.type === "take-out" && outcomeOf(sent) === "confirmed")) return;
   const shared = world.processes.flatMap((one) => one.status()?.sharedHostnames ?? []);
   const served = world.envoys.filter((one) => one.isHealthy() && one.refusal === null && one.servedPlacement !== null);
@@ -122,8 +124,10 @@ function judgeConflicts({ status, around, history, expect }: Look, world: SimWor
 }
 
 /** After a restore of either server the copy may have diverged, which lasts until an operator reseeds it. */
-function mayHaveDiverged({ server, around }: Look, partner: SimProcess): boolean {
-  return around.mayHaveTwoHistories(server.id, partner.id) || around.struck.excuses("old copy", [server, partner]);
+function mayHaveDiverged({ server, environment }: Look, partner: SimProcess): boolean {
+  return (
+    environment.mayHaveTwoHistories(server.id, partner.id) || environment.struck.excuses("old copy", [server, partner])
+  );
 }
 
 /** What a primary says of a copy to which nothing has happened for long. */
@@ -137,27 +141,29 @@ function judgeSending(look: Look): void {
 
 /** An operator who promotes a standby reads from the age of its copy what may be missing. */
 function judgeAge(look: Look, { name, bolt, copy, state }: PrimaryReport): void {
-  const { server, around } = look;
+  const { server, environment } = look;
   const ageMs = copy?.ageMs ?? null;
-  const hasOddClock = around.struck.excuses("clock", [server, { id: bolt ?? server.id }]);
+  const hasOddClock = environment.struck.excuses("clock", [server, { id: bolt ?? server.id }]);
   if (bolt === null || ageMs === null || (hasOddClock && server.build.isOldest)) return;
-  const [primary, ...twins] = around.withKey(bolt);
+  const [primary, ...twins] = environment.withKey(bolt);
   if (primary === undefined || twins.length > 0) return;
-  const skewMs = Math.abs(primary.clock.wallMs(around.nowUs) - server.clock.wallMs(around.nowUs));
-  const lateUs = 4 * around.delayUs + confirmedUs;
+  const skewMs = Math.abs(primary.clock.wallMs(environment.nowUs) - server.clock.wallMs(environment.nowUs));
+  const lateUs = 4 * environment.delayUs + confirmedUs;
   const slackUs = 1_000 * skewMs + lateUs;
   const sinceOff = {
-    fromUs: around.nowUs - around.unchangedUs(primary) - around.calm.settlingUs("links"),
-    toUs: around.nowUs,
+    fromUs: environment.nowUs - environment.unchangedUs(primary) - environment.calm.settlingUs("links"),
+    toUs: environment.nowUs,
   };
   // The last word of the primary may have been held up by a cut, a pause or a slow disk.
   const offUs =
-    primary.isUp() || around.struck.excuses("slowness", [server, primary], sinceOff) ? 0 : around.calm.steadyForUs();
+    primary.isUp() || environment.struck.excuses("slowness", [server, primary], sinceOff)
+      ? 0
+      : environment.calm.steadyForUs();
   const isHealthy =
     state === "paired" &&
-    around.judgesAtRest("P10 a copy is shown as it is") &&
+    environment.judgesAtRest("P10 a copy is shown as it is") &&
     !mayHaveDiverged(look, primary) &&
-    around.fellowOf(server, bolt) !== null &&
+    environment.fellowOf(server, bolt) !== null &&
     !mayHaveOverrunLog(primary);
   // A stamp of the primary makes the copy look older if the clocks differed. No clock makes it look younger.
   const leastUs = offUs * (1 - server.clock.slowness) - (server.build.isOldest ? slackUs : lateUs);

@@ -1,6 +1,7 @@
 /**
- * P10 for refused enrollments (EN-120). A machine with a token of the spanner that is refused, or told to wait for more
- * than two minutes, shows at that bolt and at its fellows. Nothing shows of a machine that got in or has stopped asking.
+ * Checks refused enrollments (P10; EN-120). A machine with a token of the spanner that is refused, or told to wait for
+ * more than two minutes, shows at that bolt and at its fellows. Nothing shows of a machine that got in or has stopped
+ * asking.
  */
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
@@ -59,27 +60,28 @@ export class RefusalsShown {
   }
 
   judge(look: Look): void {
-    const { server, status, around } = look;
+    const { server, status, environment } = look;
     const shown = status.refusedEnrollments?.map(({ hostname }) => hostname) ?? [];
     if (shown.length === 0) expectNoCheck(look, "enrollments");
     else expectCheck(look, "enrollments", "enrollments are refused");
-    if (shown.length + this.#all.size === 0 || !around.judgesAtRest("P10 refused enrollments show")) return;
+    if (shown.length + this.#all.size === 0 || !environment.judgesAtRest("P10 refused enrollments show")) return;
     const all = [...this.#all.values()];
     for (const hostname of shown.filter(isHostname)) {
       const isRecent = all.some(
-        (one) => one.hostname === hostname && around.nowUs - one.lastUs < keptUs.most + around.heartbeatUs(),
+        (one) => one.hostname === hostname && environment.nowUs - one.lastUs < keptUs.most + environment.heartbeatUs(),
       );
       look.expect(
-        isRecent || around.nowUs - this.#admittedUs < 10_000_000,
+        isRecent || environment.nowUs - this.#admittedUs < 10_000_000,
         () => `shows ${hostname} as refused, and it is not`,
       );
     }
     if (this.#hostnames.size > newcomerLimits.refused) return;
     for (const { hostname, envoy, by, epoch, lastUs, dueUs } of all) {
-      const isDue = around.nowUs - dueUs > 10_000_000 && around.nowUs - lastUs < keptUs.least;
+      const isDue = environment.nowUs - dueUs > 10_000_000 && environment.nowUs - lastUs < keptUs.least;
       const isKept = by.epoch() === epoch && !this.#admitted.has(envoy) && isHostname(hostname);
       const isHeard =
-        by === server || (around.fellowOf(server, by.id)?.peer === by && around.withKey(server.id).length === 1);
+        by === server ||
+        (environment.fellowOf(server, by.id)?.peer === by && environment.withKey(server.id).length === 1);
       if (isDue && isKept && isHeard && [by, server].every(({ build }) => !isBefore030(build.release)))
         look.expect(shown.includes(hostname), () => `does not show that ${by.name} refuses ${hostname}`);
     }

@@ -1,7 +1,7 @@
 /**
- * P10 for enrollment tokens: a bolt warns before the end of one that it made for several machines and for more than a
- * week, until that is revoked or replaced, and of no other but those that it has inherited as a standby. What the
- * check says of groups that have machines is judged in groups-shown.ts.
+ * Checks enrollment tokens (P10): a bolt warns before the end of one that it made for several machines and for more
+ * than a week, until that is revoked or replaced, and of no other but those that it has inherited as a standby. What
+ * the check says of groups that have machines is judged in groups-shown.ts.
  */
 import { enrollmentTokenId } from "../../../src/core/fleet-model/statement.ts";
 import { isEphemeralPattern } from "../../../src/core/pattern/ephemeral.ts";
@@ -45,7 +45,7 @@ export class TokensShown {
 
   /** `machines` is the number of machines in the world, so a token for more cannot be spent. */
   judge(look: Look, machines: number): void {
-    const { server, status, around } = look;
+    const { server, status, environment } = look;
     const mayHaveInherited = ({ id, config }: SentRequest["to"]): boolean =>
       config.peers !== undefined &&
       server.config.peers !== undefined &&
@@ -55,7 +55,7 @@ export class TokensShown {
     );
     if (own.length === 0) return expectOnlyGroups(look);
     const nowMs = server.license()?.nowMs;
-    if (nowMs === undefined || around.mayHaveTwoHistories(server.id, ...own.map(({ sent }) => sent.to.id))) return;
+    if (nowMs === undefined || environment.mayHaveTwoHistories(server.id, ...own.map(({ sent }) => sent.to.id))) return;
     const known = own.flatMap(({ sent: { answer }, pattern, count, noticeMs }) => {
       if (answer?.type !== "token-created" || answer.token === null) return [];
       const id = enrollmentTokenId(answer.token);

@@ -1,6 +1,6 @@
 /**
- * The judge of P10: while something needs a person, a check of `doctor` says so in time; when all is well, all checks
- * are ok; and the status is true. It looks at the servers in turn, and at each one that somebody asks.
+ * Checks that trouble shows (P10): while something needs a person, a check of `doctor` says so in time; when all is
+ * well, all checks are ok; and the status is true. It looks at the servers in turn, and at each one that somebody asks.
  */
 import { problemsOf } from "../../../src/adapters/status/finding.ts";
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
@@ -20,7 +20,7 @@ import { GroupsShown } from "./groups-shown.ts";
 import { expectCheck, expectNoCheck, type Look } from "./look.ts";
 import { MachinesShown } from "./machines-shown.ts";
 import { PairShown } from "./pair-shown.ts";
-import { Surroundings } from "./surroundings.ts";
+import { Environment } from "./environment.ts";
 import { TokensShown } from "./tokens-shown.ts";
 import { TwinsShown } from "./twins-shown.ts";
 import { judgeAnswer } from "./views-shown.ts";
@@ -39,7 +39,7 @@ const judgedAnswers: ReadonlySet<AdminAnswer["type"]> = new Set(["status", "bolt
 
 export class TroubleSeen implements Judge {
   readonly #scene: Scene;
-  readonly #around: Surroundings;
+  readonly #environment: Environment;
   readonly #damage: DamageShown;
   readonly #disks = new DisksShown();
   readonly #pair = new PairShown();
@@ -53,7 +53,7 @@ export class TroubleSeen implements Judge {
 
   constructor(scene: Scene) {
     this.#scene = scene;
-    this.#around = new Surroundings(scene);
+    this.#environment = new Environment(scene);
     this.#damage = new DamageShown(scene);
     this.#failed = new FailedShown(scene);
     const agents = scene.scenario.steps.reduce((sum, step) => sum + agentsStartedBy(step), 0);
@@ -61,7 +61,7 @@ export class TroubleSeen implements Judge {
   }
 
   onEvent(event: ScenarioEvent): void {
-    this.#around.onEvent(event);
+    this.#environment.onEvent(event);
     this.#damage.onEvent(event);
   }
 
@@ -71,7 +71,7 @@ export class TroubleSeen implements Judge {
     this.#groups.onRequest(sent);
     this.#damage.onRequest(sent);
     if (request.type === "reconfigure" && !request.dryRun)
-      this.#around.onReload(sent, 1_000 * request.settings.tier1Ms);
+      this.#environment.onReload(sent, 1_000 * request.settings.tier1Ms);
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
@@ -81,7 +81,7 @@ export class TroubleSeen implements Judge {
 
   onInput(server: SimProcess, input: Input, effects: readonly Effect[]): void {
     const { nowUs } = this.#scene.world.loop;
-    if (input.type === "start") this.#around.onStart(server, input.boot.config.tier1Us);
+    if (input.type === "start") this.#environment.onStart(server, input.boot.config.tier1Us);
     if (input.type === "duplicate")
       this.#twins.onSeen(server, input.envoy, nowUs, this.#scene.world.envoyById(input.envoy)?.departures);
     if (input.type === "link") this.#twins.onLink(server, nowUs);
@@ -103,7 +103,7 @@ export class TroubleSeen implements Judge {
 
   check(): void {
     const { processes } = this.#scene.world;
-    this.#around.sample();
+    this.#environment.sample();
     if (++this.#checks % lookEvery !== 0) return;
     const look = this.#lookAt(processes[(this.#checks / lookEvery) % processes.length]);
     if (look !== null) this.#judge(look);
@@ -113,7 +113,7 @@ export class TroubleSeen implements Judge {
     const questions: AdminRequest[] = [{ type: "status" }, { type: "all-views" }, { type: "verify" }];
     for (const [at, server] of audit.running.slice(0, auditedMax).entries()) {
       for (const request of at === 0 ? questions : questions.slice(0, 1)) {
-        const sentUs = this.#around.nowUs;
+        const sentUs = this.#environment.nowUs;
         const answer = audit.ask(server, request);
         if (answer !== null) this.#judgeAnswer(server, request, answer, sentUs);
       }
@@ -121,11 +121,11 @@ export class TroubleSeen implements Judge {
   }
 
   #judgeAnswer(server: SimProcess, request: AdminRequest, answer: AdminAnswer, sentUs: number): void {
-    this.#around.sample();
+    this.#environment.sample();
     const look = this.#lookAt(server);
     if (look === null) return;
     if (answer.type === "status") this.#judge(look);
-    else judgeAnswer(look, request, answer, this.#around.nowUs - sentUs);
+    else judgeAnswer(look, request, answer, this.#environment.nowUs - sentUs);
   }
 
   /** Null for a server that would give no answer now. */
@@ -137,7 +137,7 @@ export class TroubleSeen implements Judge {
     const expect = (holds: boolean, text: () => string): void => {
       if (!holds) this.#scene.fail("P10", server, text());
     };
-    return { server, status, problems, around: this.#around, history, expect };
+    return { server, status, problems, environment: this.#environment, history, expect };
   }
 
   #judge(look: Look): void {
@@ -159,23 +159,26 @@ export class TroubleSeen implements Judge {
 
   /** The license warns from 90% of its limit and 30 days before its end, and fails at its end. */
   #judgeLicense(look: Look): void {
-    const { server, status, around } = look;
+    const { server, status, environment } = look;
     const { processes, envoys } = this.#scene.world;
     const { counted, nodes, expiresMs } = status.licence;
-    const leftMs = (of: SimProcess): number => (expiresMs ?? Infinity) - of.clock.wallMs(around.nowUs);
-    const isClockRead = around.clocksSteadyUs() > 31_000_000;
+    const leftMs = (of: SimProcess): number => (expiresMs ?? Infinity) - of.clock.wallMs(environment.nowUs);
+    const isClockRead = environment.clocksSteadyUs() > 31_000_000;
     if (isClockRead && leftMs(server) < -1_000) expectCheck(look, "licence", "the license has ended", "failed");
     else if (isClockRead && leftMs(server) < 29.9 * dayMs) expectCheck(look, "licence", "the license ends soon");
     else if (counted >= 0.9 * nodes) expectCheck(look, "licence", `${counted} of ${nodes} seats are taken`);
-    else if (!around.struck.excuses("set clock", processes) && processes.every((one) => leftMs(one) > 30.1 * dayMs))
+    else if (
+      !environment.struck.excuses("set clock", processes) &&
+      processes.every((one) => leftMs(one) > 30.1 * dayMs)
+    )
       if (envoys.length * processes.length < 0.9 * nodes) expectNoCheck(look, "licence");
   }
 
   /** Two servers that run with one key are marked by some bolt within eight heartbeats. */
-  #judgeClones({ server, status, around, expect }: Look): void {
-    const twins = around.withKey(server.id).filter((one) => one.status()?.phase === "member");
-    if (twins.length < 2 || around.calm.clearForUs("running") < 8 * around.heartbeatUs() + 15_000_000) return;
-    const observers = status.bolts.flatMap(({ id }) => (id === server.id ? [] : around.withKey(id)));
+  #judgeClones({ server, status, environment, expect }: Look): void {
+    const twins = environment.withKey(server.id).filter((one) => one.status()?.phase === "member");
+    if (twins.length < 2 || environment.calm.clearForUs("running") < 8 * environment.heartbeatUs() + 15_000_000) return;
+    const observers = status.bolts.flatMap(({ id }) => (id === server.id ? [] : environment.withKey(id)));
     const views = observers.flatMap((one) => one.status()?.bolts.filter(({ id }) => id === server.id) ?? []);
     if (views.length === 0) return;
     const own = twins.flatMap((one) => one.status()?.bolts.filter(({ id }) => id === server.id) ?? []);
@@ -187,7 +190,7 @@ export class TroubleSeen implements Judge {
 
   /** Some checks have their cause only in a fault or an order of a certain kind. */
   #judgeAlarms(look: Look): void {
-    const { status, around, history, problems } = look;
+    const { status, environment, history, problems } = look;
     const { processes } = this.#scene.world;
     for (const { check, bolt } of problems.values()) {
       if (!check.startsWith("journal of ")) continue;
@@ -195,23 +198,28 @@ export class TroubleSeen implements Judge {
       const named = status.bolts.find(({ name }) => check === `journal of ${name}`)?.id;
       const authors = processes.filter(({ id, name }) => id === (bolt ?? named) || check === `journal of ${name}`);
       const isTampered = history.events.some((event) => "do" in event && event.do === "tamper-journal");
-      if (!isTampered && !around.mayHaveTwoHistories(...authors.map(({ id }) => id))) expectNoCheck(look, check);
+      if (!isTampered && !environment.mayHaveTwoHistories(...authors.map(({ id }) => id))) expectNoCheck(look, check);
     }
     for (const alarm of status.alarms)
       look.expect(
-        "origin" in alarm ? around.mayHaveTwoHistories(alarm.origin) : around.struck.excuses("flood", processes),
+        "origin" in alarm
+          ? environment.mayHaveTwoHistories(alarm.origin)
+          : environment.struck.excuses("flood", processes),
         () => `has the alarm ${alarm.kind} without a cause`,
       );
     if (status.unconfirmed !== undefined) expectCheck(look, "unconfirmed", "machines wait to be admitted");
     if (status.foreign.length > 0) {
       const founded = history.requests.filter(({ request }) => request.type === "init").length;
       const mayBeOther = founded > 1 || processes.some(({ name }) => this.#scene.scenario.bolts.each[name]?.standalone);
-      look.expect(mayBeOther || around.hasHad("corrupt", "noise"), () => "hears another spanner, and there is none");
+      look.expect(
+        mayBeOther || environment.hasHad("corrupt", "noise"),
+        () => "hears another spanner, and there is none",
+      );
     }
     const isOff = ({ clock }: SimProcess): boolean =>
-      Math.abs(clock.wallMs(around.nowUs) - look.server.clock.wallMs(around.nowUs)) > 30_000;
+      Math.abs(clock.wallMs(environment.nowUs) - look.server.clock.wallMs(environment.nowUs)) > 30_000;
     // A server also sees the times in the rows of others.
-    if (problems.has("time") && !around.struck.excuses("clock", processes) && !processes.some(isOff))
+    if (problems.has("time") && !environment.struck.excuses("clock", processes) && !processes.some(isOff))
       expectNoCheck(look, "time");
   }
 }

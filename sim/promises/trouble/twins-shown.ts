@@ -1,6 +1,6 @@
 /**
- * P10 for machines that share a key. Once its port has seen two, their bolt marks the envoy, and so does every bolt
- * that it reaches. The mark goes three check-in intervals after the two were last seen.
+ * Checks machines that share a key (P10). Once its port has seen two, their bolt marks the envoy, and so does every
+ * bolt that it reaches. The mark goes three check-in intervals after the two were last seen.
  */
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -32,25 +32,26 @@ export class TwinsShown {
   }
 
   judge(look: Look): void {
-    const { server, around } = look;
+    const { server, environment } = look;
     const { duplicates = [] } = look.status;
     for (const { envoy, hostname } of duplicates) {
       const seen = this.#seen.get(envoy);
       // The news may have waited for a link or for a paused bolt.
-      const lateUs = Math.min(around.nowUs - (seen?.atUs ?? 0), around.calm.clearForUs("running")) - around.delayUs;
+      const lateUs =
+        Math.min(environment.nowUs - (seen?.atUs ?? 0), environment.calm.clearForUs("running")) - environment.delayUs;
       const isRecent = seen !== undefined && lateUs < 3.5 * seen.intervalUs + 5_000_000;
       look.expect(isRecent, () => `marks ${hostname} as a duplicate, and no two such machines were seen of late`);
       expectCheck(look, `envoy ${hostname}`, "two machines use one key");
     }
     if (duplicates.length >= namedMax) return;
     for (const [envoy, { by, departures, epoch, atUs, intervalUs }] of this.#seen) {
-      const agoUs = around.nowUs - atUs;
-      if (agoUs > 2 * intervalUs || agoUs < 1_000_000 + around.delayUs || epoch !== by.epoch()) continue;
+      const agoUs = environment.nowUs - atUs;
+      if (agoUs > 2 * intervalUs || agoUs < 1_000_000 + environment.delayUs || epoch !== by.epoch()) continue;
       if (departures?.hasAnySince(atUs - intervalUs, by.id) === true) continue;
       const isLinked =
-        around.calm.clearForUs("links") > agoUs + intervalUs + 30_000_000 &&
-        (this.#relinkedUs.get(server) ?? 0) < atUs - intervalUs - around.delayUs &&
-        around.fellowOf(server, by.id) !== null;
+        environment.calm.clearForUs("links") > agoUs + intervalUs + 30_000_000 &&
+        (this.#relinkedUs.get(server) ?? 0) < atUs - intervalUs - environment.delayUs &&
+        environment.fellowOf(server, by.id) !== null;
       const isShown = duplicates.some((one) => one.envoy === envoy);
       if (by === server || isLinked)
         look.expect(isShown, () => `does not mark an envoy whose twin ${by.name} has seen`);

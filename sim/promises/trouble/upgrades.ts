@@ -1,7 +1,7 @@
 /**
- * The judge of upgrades of agents (docs/operating/upgrading.md). An upgrade reaches exactly the machines that were chosen, with
- * the version of their bolt and never an older one, and with authors on only with their signature. What a bolt reports
- * of it is what its agent has told and shown it.
+ * The judge of upgrades of agents (docs/operating/upgrading.md). An upgrade reaches exactly the machines that were
+ * chosen, with the version of their bolt and never an older one, and with authors on only with their signature. What a
+ * bolt reports of it is what its agent has told and shown it.
  */
 import type { Trust } from "../../../src/core/authors/judge.ts";
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";

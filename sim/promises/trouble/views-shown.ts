@@ -1,4 +1,4 @@
-/** P10 for the answers that one bolt gathers from all: their views and member lists; and for evidence. */
+/** Checks the answers that one bolt gathers from all (P10): their views and member lists, and evidence. */
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import type { StatusReport } from "../../../src/core/protocol/status.ts";
@@ -42,7 +42,7 @@ export function judgeAnswer(look: Look, request: AdminRequest, answer: AdminAnsw
       () => "gives evidence of other bolts",
     );
     look.expect(
-      !evidence.some(({ about, text }) => text.startsWith("duplicate") && !look.around.mayHaveTwoHistories(about)),
+      !evidence.some(({ about, text }) => text.startsWith("duplicate") && !look.environment.mayHaveTwoHistories(about)),
       () => "has evidence of a clone, and none ran",
     );
   }
@@ -66,15 +66,15 @@ function differing(field: string, shown: unknown, real: unknown): string | null 
 }
 
 function judgeParts(look: Look, parts: readonly Part[], isComplete: boolean, tookUs: number): void {
-  const { server, status, around } = look;
+  const { server, status, environment } = look;
   look.expect(isComplete === parts.every(({ missing }) => missing === null), () => `says complete: ${isComplete}`);
   look.expect(new Set(parts.map(({ bolt }) => bolt)).size === parts.length, () => "has the answer of one bolt twice");
-  const isAtRest = around.judgesAtRest("P10 the views of other bolts are true", tookUs);
+  const isAtRest = environment.judgesAtRest("P10 the views of other bolts are true", tookUs);
   for (const { bolt, name, missing, says } of parts) {
     look.expect((missing === null) === (says !== null), () => `has an answer of ${name} that it calls ${missing}`);
-    const isOff = around.withKey(bolt).every((one) => !one.isUp() && around.unchangedUs(one) > tookUs);
+    const isOff = environment.withKey(bolt).every((one) => !one.isUp() && environment.unchangedUs(one) > tookUs);
     if (isOff) look.expect(missing !== null, () => `has an answer of ${name}, which is off`);
-    const real = !isAtRest ? undefined : bolt === server.id ? status : around.fellowOf(server, bolt)?.status;
+    const real = !isAtRest ? undefined : bolt === server.id ? status : environment.fellowOf(server, bolt)?.status;
     const wrong = real === undefined ? null : says === null ? `nothing (${missing})` : says(real);
     look.expect(wrong === null, () => `has from ${name}: ${wrong}`);
   }
@@ -96,7 +96,7 @@ function judgeVerdict(look: Look, { equal, digests, firstDifference }: Answer<"v
   const authors = digests.flatMap(({ name, bolt }) => (name === author ? bolt : []));
   if (
     authors.length === 1 &&
-    !look.around.mayHaveTwoHistories(...authors) &&
+    !look.environment.mayHaveTwoHistories(...authors) &&
     !firstDifference.says.startsWith("remove")
   )
     look.expect(!missingAt.includes(author), () => `says that ${author} lacks its own row: ${firstDifference.says}`);

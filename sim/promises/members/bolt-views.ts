@@ -9,7 +9,7 @@ import type { SimProcess } from "../../world/process.ts";
 import type { SimWorld } from "../../world/world.ts";
 import { MemberList } from "./member-list.ts";
 
-export interface Sight {
+export interface BoltView {
   readonly server: SimProcess;
   readonly status: StatusReport;
   readonly list: MemberList;
@@ -20,11 +20,11 @@ export interface Sight {
 /** Beyond these sizes the twins would take too long. */
 const largest = { servers: 40, envoys: 5_000, rows: 600 };
 
-export class Sights {
+export class BoltViews {
   readonly #world: SimWorld;
   /** By what a status shows of the rows. */
   readonly #lists = new Map<string, MemberList | null>();
-  readonly #last = new Map<SimProcess, Sight & { readonly epoch: number }>();
+  readonly #last = new Map<SimProcess, BoltView & { readonly epoch: number }>();
 
   constructor(world: SimWorld) {
     this.#world = world;
@@ -35,7 +35,7 @@ export class Sights {
   }
 
   /** Null for a server that is down or in no spanner, or has rows on their way to its disk. */
-  of(server: SimProcess | undefined): Sight | null {
+  of(server: SimProcess | undefined): BoltView | null {
     const status = server !== undefined && this.isSmallWorld() ? server.status() : null;
     if (server === undefined || status === null || status.digest === null || status.rows > largest.rows) return null;
     // A digest leaves out the rows that do not count, and servers may hold different ones.
@@ -51,12 +51,12 @@ export class Sights {
     const last = this.#last.get(server);
     const epoch = server.epoch();
     const sinceUs = last?.list === list && last.epoch === epoch ? last.sinceUs : this.#world.loop.nowUs;
-    const sight = { server, status, list, sinceUs, epoch };
-    this.#last.set(server, sight);
-    return sight;
+    const view = { server, status, list, sinceUs, epoch };
+    this.#last.set(server, view);
+    return view;
   }
 
-  ofAll(): Sight[] {
+  ofAll(): BoltView[] {
     return this.isSmallWorld() ? this.#world.processes.flatMap((server) => this.of(server) ?? []) : [];
   }
 
@@ -73,10 +73,10 @@ export function reportOf(
   return status.bolts.find(({ id }) => id === bolt);
 }
 
-export function stateOf(sight: Sight, bolt: BoltId): "active" | "draining" | "fenced" | "out" {
-  if (!sight.list.isMember(bolt)) return "out";
-  if (sight.list.isFenced(bolt)) return "fenced";
-  return reportOf(sight, bolt)?.marks.includes("draining") === true ? "draining" : "active";
+export function stateOf(view: BoltView, bolt: BoltId): "active" | "draining" | "fenced" | "out" {
+  if (!view.list.isMember(bolt)) return "out";
+  if (view.list.isFenced(bolt)) return "fenced";
+  return reportOf(view, bolt)?.marks.includes("draining") === true ? "draining" : "active";
 }
 
 /** Whether two servers are members that can write, have keys of their own, and have a stream to each other. */
@@ -96,7 +96,7 @@ export function canWrite(server: SimProcess): boolean {
 }
 
 /** Whether the server has a `policy.accept` that names this bolt neither by its key nor by its name. */
-export function rejects({ server, list }: Sight, bolt: BoltId): boolean {
+export function rejects({ server, list }: BoltView, bolt: BoltId): boolean {
   const { policyAccept } = server.config;
   const isNamed = (text: string): boolean => [bolt, list.seats.get(bolt)?.name].includes(text.toLowerCase());
   return policyAccept !== null && bolt !== server.id && list.seats.has(bolt) && !policyAccept.some(isNamed);

@@ -1,14 +1,14 @@
 /**
- * What a bolt cannot fail to know of one machine to which it has given a version. Bad news counts from when the bolt has
- * acknowledged it, and each doubt is settled in favor of the machine. So a dossier is a lower bound of the harm, by which
- * pauses and halts are demanded. A trial (trials.ts) is the upper bound, by which they are allowed.
+ * What a bolt cannot fail to know of one machine to which it has given a version. Bad news counts from when the bolt
+ * has acknowledged it, and each doubt is settled in favor of the machine. So this is a lower bound of the harm, by
+ * which pauses and halts are demanded. A trial (trials.ts) is the upper bound, by which they are allowed.
  */
 import type { AgentReply, AgentRequest, CheckIn } from "../../../src/core/fleet-model/agent.ts";
 import type { Run } from "../../../src/core/fleet-model/run.ts";
 import { failedIn } from "../../../src/core/fleet-model/run-series.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
-import type { Course } from "./courses.ts";
+import type { MachineHistory } from "./courses.ts";
 import type { Paces } from "./paces.ts";
 import { stated } from "./plan-twin.ts";
 import { bakeShare, type Rollout } from "./rollout.ts";
@@ -24,9 +24,9 @@ interface Past {
   readonly paces: Paces;
 }
 
-export class Dossier {
+export class HarmBound {
   readonly rollout: Rollout;
-  readonly course: Course;
+  readonly machine: MachineHistory;
   readonly server: SimProcess;
   readonly givenUs: number;
   /** What the machine has done that counts against the tolerance until an operator acts; null if nothing has. */
@@ -56,13 +56,13 @@ export class Dossier {
   /** Since when it cannot have counted as offline. */
   #onlineUs: number;
 
-  constructor(scene: Scene, rollout: Rollout, course: Course, server: SimProcess, past: Past) {
+  constructor(scene: Scene, rollout: Rollout, machine: MachineHistory, server: SimProcess, past: Past) {
     this.#scene = scene;
     this.#checkinUs = scene.scenario.bolts.checkin;
     this.#oldFailures = past.oldFailures;
     this.#paces = past.paces;
     this.rollout = rollout;
-    this.course = course;
+    this.machine = machine;
     this.server = server;
     this.givenUs = this.sinceUs = this.#heardUs = this.#servedUs = this.#onlineUs = this.#nowUs;
   }
@@ -71,7 +71,7 @@ export class Dossier {
     return this.#scene.world.loop.nowUs;
   }
 
-  /** Takes an exchange with its bolt. Returns false if the dossier proves nothing from now on. */
+  /** Takes an exchange with its bolt. Returns false if this bound proves nothing from now on. */
   onReply(request: AgentRequest, reply: AgentReply): boolean {
     this.#heardUs = this.#nowUs;
     this.#hasSignedOff ||= reply.type === "left";
@@ -96,7 +96,7 @@ export class Dossier {
   }
 
   isOnline(): boolean {
-    const { envoy, service } = this.course;
+    const { envoy, service } = this.machine;
     const agoUs = this.#nowUs - this.#servedUs;
     if (this.isLeaving || this.isRemoved || agoUs > bakeShare * stated.offlineCheckins * this.#checkinUs) return false;
     if (agoUs < bakeShare * comeBackUs) return true;
@@ -113,7 +113,7 @@ export class Dossier {
 
   /** How it has gone, if that has to count as a loss of its role. */
   loss(): "signed off" | "vanished" | null {
-    if (!this.#mayBeLost() || this.hasEverFailed() || this.isRemoved || this.course.stints.at(-1)?.starts !== 0)
+    if (!this.#mayBeLost() || this.hasEverFailed() || this.isRemoved || this.machine.runSeries.at(-1)?.starts !== 0)
       return null;
     if (!this.isLeaving) return this.#absentForUs() > 0 ? "vanished" : null;
     return this.#hasSignedOff && !this.#mayHaveBaked() ? "signed off" : null;
@@ -125,11 +125,11 @@ export class Dossier {
 
   #mayBeLost(): boolean {
     const mayBeWell = this.state === "well" || (this.state === "pending" && this.#listeningUs > 0);
-    return mayBeWell && this.rollout.mayLose(this.course);
+    return mayBeWell && this.rollout.mayLose(this.machine);
   }
 
   #absentForUs(): number {
-    const { id, interval, spreadMs } = this.course.envoy;
+    const { id, interval, spreadMs } = this.machine.envoy;
     const spreadUs = 1_000 * (spreadMs ?? 0);
     const missedUs =
       stated.offlineCheckins * Math.max(this.#checkinUs, interval ?? 0, bakeShare * this.#paces.slowestUs(id));
@@ -142,13 +142,13 @@ export class Dossier {
 
   /** Whether it went away in the middle of a good bake, so that its wave can only pass once it counts as silent. */
   hasGoneUnbaked(): boolean {
-    const { rollout, course, server } = this;
-    const stint = rollout.stintOf(course);
-    if ((course.envoy.isUp() && !course.envoy.isCutOff()) || stint?.giving?.isLate !== false || stint.wasHarmed)
+    const { rollout, machine, server } = this;
+    const series = rollout.seriesOf(machine);
+    if ((machine.envoy.isUp() && !machine.envoy.isCutOff()) || series?.delivery?.isLate !== false || series.wasHarmed)
       return false;
     const isAwaited =
-      !rollout.mayBeNewcomer(course) &&
-      !rollout.mayBeExcused(course) &&
+      !rollout.mayBeNewcomer(machine) &&
+      !rollout.mayBeExcused(machine) &&
       !rollout.mayBeLeftOut(server) &&
       server.config.policyAccept === null &&
       rollout.orders("takeover", "promote", "remove", "join").length === 0;
@@ -167,14 +167,14 @@ export class Dossier {
 
   #mayHaveBaked(): boolean {
     const proofUs = bakeShare * stated.proofCheckins * this.#checkinUs;
-    return this.#mayHaveRunWell && this.rollout.mayHaveBaked(this.course, this.#heardUs - proofUs);
+    return this.#mayHaveRunWell && this.rollout.mayHaveBaked(this.machine, this.#heardUs - proofUs);
   }
 
   /** Null if it may go with the last wave instead of its own. */
   #wave(): number | null {
-    const { rollout, course } = this;
-    const wave = rollout.waveOf(course);
-    return rollout.mayBeNewcomer(course) && !rollout.substitutes.has(course.hostname) && wave !== rollout.lastWave
+    const { rollout, machine } = this;
+    const wave = rollout.waveOf(machine);
+    return rollout.mayBeNewcomer(machine) && !rollout.substitutes.has(machine.hostname) && wave !== rollout.lastWave
       ? null
       : wave;
   }
@@ -187,7 +187,7 @@ export class Dossier {
   #onCheckIn({ fingerprint, isTakenBack }: CheckIn): void {
     if (!this.isOnline()) this.#onlineUs = this.#nowUs;
     this.#servedUs = this.#nowUs;
-    this.#mayHaveReached ||= isTakenBack === undefined && fingerprint === this.rollout.fingerprintFor(this.course);
+    this.#mayHaveReached ||= isTakenBack === undefined && fingerprint === this.rollout.fingerprintFor(this.machine);
     const lastedUs = bakeShare * (this.#nowUs - Math.max(this.sinceUs, this.#onlineUs));
     if (this.state === "failing" && isTakenBack === undefined && lastedUs > stated.lastingCheckins * this.#checkinUs)
       this.offense ??= "keeps failing";
@@ -199,7 +199,7 @@ export class Dossier {
     const hasFailed = [...failedIn(run).keys()].some((id) => !this.#oldFailures.has(id));
     if (run.refusedPolicy === this.rollout.served.version) this.#onRefusal();
     else if (run.refusedPolicy !== undefined) return false;
-    else if (run.fingerprint !== this.rollout.fingerprintFor(this.course))
+    else if (run.fingerprint !== this.rollout.fingerprintFor(this.machine))
       return this.state === "pending" && !hasFailed;
     else if (hasFailed) this.#onFailure();
     // The bolt may take a failure for new that was only rare on the base, so this run need not end a spell.
@@ -217,18 +217,18 @@ export class Dossier {
   }
 
   #onRefusal(): void {
-    const { rollout, course, state } = this;
+    const { rollout, machine, state } = this;
     if (state === "refuses") return;
     this.#enter("refuses");
     if (state !== "failing") this.#spells++;
     if (!rollout.hasBudgets) this.offense ??= "refuses it";
     if (++this.#reverts > 1) this.offense ??= "has reverted it again";
     if (!this.#mayHaveReached) this.offense ??= "has reverted it without having reached its bolt";
-    if (rollout.canaries.includes(course.hostname) && !this.#mayHaveBaked())
+    if (rollout.canaries.includes(machine.hostname) && !this.#mayHaveBaked())
       this.offense ??= "has reverted it as a baking canary";
   }
 
-  #enter(state: Dossier["state"]): void {
+  #enter(state: HarmBound["state"]): void {
     if (state !== this.state) this.sinceUs = this.#nowUs;
     this.state = state;
     this.#mayHaveRunWell ||= state === "well";

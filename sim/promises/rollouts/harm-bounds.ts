@@ -1,6 +1,6 @@
 /**
- * Opens a dossier when a bolt gives a machine a candidate, and closes it when that bolt need no longer answer for the
- * machine. It also knows which bolts are able to act on their dossiers, and which hear of each other's.
+ * Opens a harm bound when a bolt gives a machine a candidate, and closes it when that bolt need no longer answer for
+ * the machine. It also knows which bolts are able to act on what they know, and which hear of each other's.
  */
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
@@ -12,11 +12,11 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isBefore030 } from "../../world/release-names.ts";
 import type { Scene } from "../judge.ts";
-import type { Course, Courses } from "./courses.ts";
-import { Dossier } from "./dossier.ts";
+import type { MachineHistory, MachineRecord } from "./courses.ts";
+import { HarmBound } from "./harm-bound.ts";
 import { Paces } from "./paces.ts";
 import type { Rollout } from "./rollout.ts";
-import type { RolloutJudge, Sight } from "./rollouts.ts";
+import type { RolloutJudge, RolloutView } from "./rollouts.ts";
 
 /** One process of a server. */
 interface Life {
@@ -26,21 +26,21 @@ interface Life {
   ableUs: number;
 }
 
-export class Dossiers implements RolloutJudge {
+export class HarmBounds implements RolloutJudge {
   readonly #scene: Scene;
-  readonly #courses: Courses;
-  readonly #open = new Map<EnvoyId, Dossier>();
+  readonly #machines: MachineRecord;
+  readonly #open = new Map<EnvoyId, HarmBound>();
   readonly #lives = new Map<SimProcess, Life>();
   readonly #paces: Paces;
 
-  constructor(scene: Scene, courses: Courses) {
+  constructor(scene: Scene, machines: MachineRecord) {
     this.#scene = scene;
-    this.#courses = courses;
+    this.#machines = machines;
     this.#paces = new Paces(scene.scenario.bolts.checkin);
   }
 
-  of(rollout: Rollout): Dossier[] {
-    return [...this.#open.values()].filter((one) => one.rollout === rollout && !one.course.isMistakable);
+  of(rollout: Rollout): HarmBound[] {
+    return [...this.#open.values()].filter((one) => one.rollout === rollout && !one.machine.isMistakable);
   }
 
   /** Whether nothing hinders the server from judging its machines and storing the result. A partition does not. */
@@ -60,37 +60,37 @@ export class Dossiers implements RolloutJudge {
     return isLinked && clearUs > retransmittedUsMax + silenceUs && this.isAble(peer);
   }
 
-  onGiven({ server, rollout, brief }: Sight, course: Course): void {
-    const fingerprint = rollout.fingerprintFor(course);
-    this.#open.delete(course.envoy.id);
-    if (brief === undefined || rollout.changes(course) !== true || rollout.isFirstBoot(course)) return;
-    const oldFailures = rollout.oldFailuresOf(course, this.#courses.steadyUs(course));
-    const isFirst = !course.isConfused && course.stints.every((one) => one.fingerprint !== fingerprint);
+  onGiven({ server, rollout, brief }: RolloutView, machine: MachineHistory): void {
+    const fingerprint = rollout.fingerprintFor(machine);
+    this.#open.delete(machine.envoy.id);
+    if (brief === undefined || rollout.changes(machine) !== true || rollout.isFirstBoot(machine)) return;
+    const oldFailures = rollout.oldFailuresOf(machine, this.#machines.steadyUs(machine));
+    const isFirst = !machine.isConfused && machine.runSeries.every((one) => one.fingerprint !== fingerprint);
     const isKnown = isFirst && oldFailures !== null && !isBefore030(server.build.release);
     if (this.#scene.judges("R1 a machine that gets a version counts against its budgets", isKnown) && isKnown)
       this.#open.set(
-        course.envoy.id,
-        new Dossier(this.#scene, rollout, course, server, { oldFailures, paces: this.#paces }),
+        machine.envoy.id,
+        new HarmBound(this.#scene, rollout, machine, server, { oldFailures, paces: this.#paces }),
       );
   }
 
-  onSight({ server }: Sight): void {
+  onView({ server }: RolloutView): void {
     const life = this.#lives.get(server);
     if (life !== undefined && this.#open.size > 0 && this.isAble(server)) life.ableUs = this.#scene.world.loop.nowUs;
   }
 
   onAgent({ id }: SimEnvoy, act: AgentAct, message?: AgentRequest | AgentReply): void {
-    const dossier = act === "asks" && message?.type === "check-in" && message.isLeaving && this.#open.get(id);
-    if (dossier) dossier.isLeaving = true;
+    const harmBound = act === "asks" && message?.type === "check-in" && message.isLeaving && this.#open.get(id);
+    if (harmBound) harmBound.isLeaving = true;
   }
 
   onBoltReply({ id }: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
     const isServed = reply.type === "same" || reply.type === "policy";
     if (isServed) this.#paces.onServed(id, this.#scene.world.loop.nowUs);
-    const dossier = this.#open.get(id);
-    if (dossier === undefined) return;
+    const harmBound = this.#open.get(id);
+    if (harmBound === undefined) return;
     const isOver =
-      by === dossier.server ? !dossier.onReply(request, reply) || (isServed && dossier.isLeaving) : isServed;
+      by === harmBound.server ? !harmBound.onReply(request, reply) || (isServed && harmBound.isLeaving) : isServed;
     if (isOver) this.#open.delete(id);
   }
 
@@ -108,12 +108,12 @@ export class Dossiers implements RolloutJudge {
   #onStore(server: SimProcess, { writes, drafts }: Extract<Effect, { type: "store" }>): void {
     for (const change of [...writes, ...drafts]) {
       const banned = change.type === "forget" ? this.#open.get(change.envoy) : undefined;
-      if (banned?.server === server && banned.course.mayBeRemoved) banned.isRemoved = true;
+      if (banned?.server === server && banned.machine.mayBeRemoved) banned.isRemoved = true;
       if (change.type !== "envoy" && change.type !== "assignment") continue;
       const { envoy, state } = change.record;
-      const dossier = this.#open.get(envoy);
-      if (dossier?.server !== server || state.type === "held") continue;
-      if (state.type === "removed") dossier.isRemoved = true;
+      const harmBound = this.#open.get(envoy);
+      if (harmBound?.server !== server || state.type === "held") continue;
+      if (state.type === "removed") harmBound.isRemoved = true;
       else this.#open.delete(envoy);
     }
   }
@@ -123,11 +123,11 @@ export class Dossiers implements RolloutJudge {
     const { history, scenario } = this.#scene;
     const storedUs = (this.#lives.get(server)?.ableUs ?? 0) - scenario.bolts.checkin;
     this.#lives.set(server, { links: new Set(), hasFailedWrite: false, ableUs: 0 });
-    for (const [id, dossier] of this.#open) {
-      if (dossier.server !== server) continue;
-      const isStored = (dossier.state === "well" || dossier.state === "pending") && dossier.sinceUs < storedUs;
-      const isKept = isStored && !history.hasRewoundSince(dossier.givenUs, [server]);
-      if (isKept && !isBefore030(server.build.release)) dossier.onRestart();
+    for (const [id, harmBound] of this.#open) {
+      if (harmBound.server !== server) continue;
+      const isStored = (harmBound.state === "well" || harmBound.state === "pending") && harmBound.sinceUs < storedUs;
+      const isKept = isStored && !history.hasRewoundSince(harmBound.givenUs, [server]);
+      if (isKept && !isBefore030(server.build.release)) harmBound.onRestart();
       else this.#open.delete(id);
     }
   }

@@ -26,7 +26,7 @@ interface Acquaintances {
   keyring: Keyring | null;
 }
 
-export class Surroundings {
+export class Environment {
   readonly #scene: Scene;
   readonly #lives: {
     readonly epoch: number;
