@@ -145,6 +145,15 @@ test("GR-10 a restored bolt keeps the rest that it took after its backup, until 
   await run("config", "reload");
   expect(await takesRest(west)).toBe(true);
   expect((await vigocli(west, ["doctor"])).out).toMatch(/^patterns +warning/mu);
+  const agent = new TrialAgent("other.example.org");
+  await agent.enrollHere(await tokenOf(west, agent.hostname), waitTimeoutMs);
+  await agent.vigo("run", "--once");
+  const previewed = async () => (await vigocli(west, ["config", "reload", "--dry-run"])).err;
+  expect(await previewed()).not.toContain(agent.hostname);
+  const unedited = readFileSync(west.configFile, "utf8");
+  writeFileSync(west.configFile, unedited.replace(/^spanner:\n/mu, "$&  take_rest: false\n"));
+  expect(await previewed()).toContain(agent.hostname);
+  writeFileSync(west.configFile, unedited);
   await run("spanner", "prepare", "--spanner-id", "trial", "--no-take-rest");
   await run("config", "reload");
   expect(await takesRest(west)).toBe(false);
