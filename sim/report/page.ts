@@ -59,7 +59,7 @@ export function reportPage(
   const rest = `${moreFailed === 0 ? "" : `${moreFailed} more failed, and `}${more - moreFailed} more passed.`;
   const body = markup`<main class="report">
 <h1>${count}, <span class="${failed.length === 0 ? "pass" : "fail"}">${verdict}</span></h1>
-<p>Equal file, seed and build give an equal fingerprint: what is below can be had again with the command beside it.</p>
+<p>Run the command in a row to reproduce that run. The same file, seed and build always give the same fingerprint.</p>
 <table>
 <thead><tr>${columns.map((column) => markup`<th>${column}</th>`)}</tr></thead>
 <tbody>

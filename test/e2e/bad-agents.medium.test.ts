@@ -49,9 +49,9 @@ test("TR-19 T30 another agent's place, a replayed check-in, too much: nothing is
   const place = new StateDir(victim.state, () => undefined).loadPlace();
   const key = new StateDir(thief.state, () => undefined).loadKey(signatures);
   if (place === null || key === null) throw new Error("the files are not there");
-  const door = { bolt: "" as BoltId, addresses: [`127.0.0.1:${east.grpcPort}`], tlsPin: east.pin() };
+  const endpoint = { bolt: "" as BoltId, addresses: [`127.0.0.1:${east.grpcPort}`], tlsPin: east.pin() };
   const line = await AgentConnection.connect({
-    door,
+    endpoint,
     tls: envoyTlsOf(key),
     connectMs: waitTimeoutMs,
     onPush: () => undefined,
@@ -117,7 +117,7 @@ test("EN-2 EN-4 T31 T32 tokens and names that let nobody in are refused with wha
   expectRefused(await givesUp("web1.west.example.com", wide), "OWNER_UNAVAILABLE", 5);
   const read = decodeToken(wide, signatures);
   if (!read.ok) throw new Error("the token cannot be read");
-  const strangers = read.value.endpoints.map((door) => ({ ...door, bolt: newSigner().id, tlsPin: "ab".repeat(32) }));
+  const strangers = read.value.endpoints.map((endpoint) => ({ ...endpoint, bolt: newSigner().id, tlsPin: "ab".repeat(32) }));
   const forged = encodeToken({ ...read.value, endpoints: strangers });
   const unmet = await givesUp("web9.east.example.com", forged);
   expectRefused(unmet, "NO_ANSWER", 5);
@@ -134,7 +134,7 @@ test("PL-8 PL-9 T33 a redirect that its owner did not sign, or one that is not h
   const genesis = "1a".repeat(32) as RowId;
   const held = { fence: 0, generation: 3, owner: owner.id };
   const said = { genesis, issuer: owner.id, envoy: envoyIdOf(key.publicKey), hostname: agent.hostname as Hostname };
-  const whole = { ...said, placement: held, addresses: port.door.addresses, tlsPin: port.door.tlsPin };
+  const whole = { ...said, placement: held, addresses: port.endpoint.addresses, tlsPin: port.endpoint.tlsPin };
   const receipt = signReceipt(
     { genesis, envoy: said.envoy, hostname: said.hostname, placement: held },
     signerOf(signatures, key),

@@ -31,11 +31,11 @@ async function hostileBolt(digit: string) {
   const port = await AgentPort.open();
   const signer = newSigner();
   const genesis = digit.repeat(64) as RowId;
-  const { addresses, tlsPin } = port.door;
+  const { addresses, tlsPin } = port.endpoint;
   const terms = { genesis, issuer: signer.id, nonce: new Uint8Array(16), pattern: "*", count: 1, expiresMs: 2 ** 45 };
   const token = encodeToken({
     token: signEnrollmentToken(terms, signer),
-    endpoints: [{ ...port.door, bolt: signer.id }],
+    endpoints: [{ ...port.endpoint, bolt: signer.id }],
   });
   const bolt = { token, answers: 0, honest: served(offerOf(held)) as AgentReply | null };
   const answerTo = (request: AgentRequest, envoy: EnvoyId): AgentReply => {

@@ -53,14 +53,14 @@ export interface ReceivedRequest {
 
 export class AgentPort {
   readonly requests: ReceivedRequest[] = [];
-  readonly door: BoltEndpoint;
+  readonly endpoint: BoltEndpoint;
   readonly port: GrpcPort;
   readonly agents: Agents;
   #onRequest: (requests: ReceivedRequest) => void = ({ answer }) => answer(same(), "same");
 
   private constructor(port: GrpcPort, pin: string, order: Partial<AgentsOptions>) {
     this.port = port;
-    this.door = { bolt, addresses: [`127.0.0.1:${port.port}`], tlsPin: pin };
+    this.endpoint = { bolt, addresses: [`127.0.0.1:${port.port}`], tlsPin: pin };
     this.agents = new Agents(port, {
       acceptsKey: (envoy) => signatures.acceptsKey(idBytes(envoy)),
       onRequest: (envoy, bytes, answer) => {
@@ -93,13 +93,13 @@ export class AgentPort {
     this.#onRequest = onAsked ?? ((): void => undefined);
   }
 
-  /** A line of this agent to this port, whose door a test may bend. */
+  /** A line of this agent to this port, whose endpoint a test may bend. */
   async line(
     agent: TestAgent,
     bent: Partial<AgentConnectionOptions> = {},
   ): Promise<Awaited<ReturnType<typeof AgentConnection.connect>>> {
     const order = {
-      door: this.door,
+      endpoint: this.endpoint,
       tls: agent.tls,
       connectMs: waitTimeoutMs,
       onPush: () => undefined,

@@ -17,7 +17,7 @@ test("TI-1 an import that climbs is found, with file, line and target", () => {
 });
 
 test.each([
-  ["rooms on one rung", "src/core/rooms/gossip/a.ts", "../envoys/b.ts", "one rung"],
+  ["folders on one rung", "src/core/rooms/gossip/a.ts", "../envoys/b.ts", "one rung"],
   ["two transports", "transports/grpc/a.ts", "../udp-multicast/b.ts", "one rung"],
   ["server and sim/real", "src/programs/server/a.ts", "../../../sim/real/b.ts", "stands above"],
   ["src and sim", "src/programs/admin-api/a.ts", "../../../sim/loop/loop.ts", "nothing in src imports sim"],
@@ -26,15 +26,15 @@ test.each([
   ["sim and sim/real", "sim/world/a.ts", "../real/b.ts", "stands above"],
   ["the world and its oracles", "sim/world/a.ts", "../invariants/b.ts", "stands above"],
   ["the library and the command line", "sim/library/a.ts", "../cli/b.ts", "one rung"],
-  ["a new folder of sim", "sim/cli/a.ts", "../elsewhere/b.ts", "in no room"],
-  ["a room of no name", "src/core/kernel/a.ts", "../elsewhere/b.ts", "in no room"],
+  ["a new folder of sim", "sim/cli/a.ts", "../elsewhere/b.ts", "in no folder"],
+  ["a folder of no name", "src/core/kernel/a.ts", "../elsewhere/b.ts", "in no folder"],
 ])("TI-1 the checker refuses: %s", (_what, path, specifier, why) => {
   expect(importing(path, specifier)).toEqual([expect.stringContaining(why)]);
 });
 
 test.each([
   ["down", "src/core/bolt/a.ts", "../kernel/b.ts"],
-  ["within a room", "src/core/bolt/a.ts", "./b.ts"],
+  ["within a folder", "src/core/bolt/a.ts", "./b.ts"],
   ["server and transports", "src/programs/server/a.ts", "../../../transports/grpc/b.ts"],
   ["agent's composing file", "src/programs/agent/main.ts", "../../../transports/grpc/b.ts"],
   ["sim and the store in memory", "sim/world/a.ts", "../../src/adapters/store/memory.ts"],

@@ -21,11 +21,11 @@ test("a closed port, another server and another protocol do not hide the bolt's 
   const other = await AgentPort.open();
   const bad = [
     `127.0.0.1:${await freePort()}`,
-    ...other.door.addresses,
+    ...other.endpoint.addresses,
     await serve((socket) => socket.end("SSH-2.0\r\n")),
   ];
-  const door = { ...own.door, addresses: [...bad, ...own.door.addresses] };
-  expect(await own.line(agent, { door })).toBeInstanceOf(AgentConnection);
+  const endpoint = { ...own.endpoint, addresses: [...bad, ...own.endpoint.addresses] };
+  expect(await own.line(agent, { endpoint })).toBeInstanceOf(AgentConnection);
 });
 
 test("TR-121 an agent names the cause at the first address, and not at the last", async () => {
@@ -34,12 +34,12 @@ test("TR-121 an agent names the cause at the first address, and not at the last"
   for (const [first = "", why, cause] of [
     [`localhost:${await freePort()}`, "unreachable", "connection refused: nothing listens on this port"],
     [await serve((socket) => socket.resume()), "unreachable", "it takes the connection, then TLS hangs"],
-    [other.door.addresses[0], "wrong-identity", "it shows another TLS key than the pinned one"],
+    [other.endpoint.addresses[0], "wrong-identity", "it shows another TLS key than the pinned one"],
   ]) {
-    const door = { ...own.door, addresses: [first, "[fe80::1]:1530"] };
+    const endpoint = { ...own.endpoint, addresses: [first, "[fe80::1]:1530"] };
     const detail: unknown = expect.stringContaining(`${first}: ${cause}`);
     const handshakeMs = why === "unreachable" ? 0 : waitTimeoutMs;
-    expect(await own.line(agent, { door, connectMs: 1_000, handshakeMs })).toEqual({ ok: false, why, detail });
+    expect(await own.line(agent, { endpoint, connectMs: 1_000, handshakeMs })).toEqual({ ok: false, why, detail });
   }
 });
 
@@ -51,7 +51,7 @@ test("an accepted connection gets the longer time for its handshake, and no seco
     const far = connect(own.port.port, "127.0.0.1").on("error", () => undefined);
     setTimeout(() => near.pipe(far).pipe(near), 1_500);
   });
-  const door = { ...own.door, addresses: [slow, slow] };
-  expect(await own.line(agent, { door, connectMs: 1_000, handshakeMs: waitTimeoutMs })).toBeInstanceOf(AgentConnection);
+  const endpoint = { ...own.endpoint, addresses: [slow, slow] };
+  expect(await own.line(agent, { endpoint, connectMs: 1_000, handshakeMs: waitTimeoutMs })).toBeInstanceOf(AgentConnection);
   expect(connections).toBe(1);
 });

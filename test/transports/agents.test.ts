@@ -47,11 +47,11 @@ test("TR-19 agents that call two addresses of a bolt from one address and port a
   const port = await AgentPort.open({}, undefined, "0.0.0.0");
   const agents = [new TestAgent(1), new TestAgent(2)];
   const from = { localAddress: "127.0.0.1", localPort: await freePort() };
-  const doorAt = (at: number): typeof port.door => ({
-    ...port.door,
+  const endpointAt = (at: number): typeof port.endpoint => ({
+    ...port.endpoint,
     addresses: [`127.0.0.${at + 1}:${port.port.port}`],
   });
-  const streams = await Promise.all(agents.map((agent, at) => port.lineOf(agent, { from, door: doorAt(at) })));
+  const streams = await Promise.all(agents.map((agent, at) => port.lineOf(agent, { from, endpoint: endpointAt(at) })));
   for (const stream of streams) expect(await stream.ask(checkIn(), waitTimeoutMs)).toMatchObject({ ok: true });
   expect(port.requests.map(({ envoy }) => envoy)).toEqual(agents.map(({ id }) => id));
   expect(port.port.connectionCount()).toBe(2);
@@ -76,17 +76,17 @@ test("TR-19 no session is resumed", async () => {
 
 test("TR-20 T30 of a bolt with another TLS key than the pinned one nothing is asked", async () => {
   const port = await AgentPort.open();
-  const wrong = await port.line(new TestAgent(4), { door: { ...port.door, tlsPin: "ab".repeat(32) } });
+  const wrong = await port.line(new TestAgent(4), { endpoint: { ...port.endpoint, tlsPin: "ab".repeat(32) } });
   expect(wrong).toMatchObject({ ok: false, why: "wrong-identity" });
-  const unpinned = await port.line(new TestAgent(4), { door: { ...port.door, tlsPin: "" } });
+  const unpinned = await port.line(new TestAgent(4), { endpoint: { ...port.endpoint, tlsPin: "" } });
   expect(unpinned).toMatchObject({ ok: false, why: "wrong-identity" });
-  const nobody = await port.line(new TestAgent(4), { door: { ...port.door, addresses: ["127.0.0.1:1"] } });
+  const nobody = await port.line(new TestAgent(4), { endpoint: { ...port.endpoint, addresses: ["127.0.0.1:1"] } });
   expect(nobody).toMatchObject({ ok: false, why: "unreachable" });
-  const { addresses } = port.door;
+  const { addresses } = port.endpoint;
   const second = await port.line(new TestAgent(4), {
-    door: { ...port.door, addresses: ["127.0.0.1:1", ...addresses] },
+    endpoint: { ...port.endpoint, addresses: ["127.0.0.1:1", ...addresses] },
   });
-  expect("door" in second).toBe(true);
+  expect("endpoint" in second).toBe(true);
   expect(port.requests).toEqual([]);
 });
 

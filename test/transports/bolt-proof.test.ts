@@ -33,21 +33,21 @@ test.each(["CheckIn", "Enrol"] as const)("KE-1 KE-2 T61 %s: the pin counts until
   };
   const real = await AgentPort.open({ self: { ...self, sign } });
   const others = [await AgentPort.open(), await AgentPort.open({ self: newSigner() })];
-  const renewed = { ...real.door, tlsPin: "ab".repeat(32) };
+  const renewed = { ...real.endpoint, tlsPin: "ab".repeat(32) };
   const proven = new Set<BoltId>();
-  for (const { door } of others) expect(await ask(door, proven, method)).toMatchObject({ ok: true });
-  expect(await ask(real.door, proven, method)).toMatchObject({ ok: true });
+  for (const { endpoint } of others) expect(await ask(endpoint, proven, method)).toMatchObject({ ok: true });
+  expect(await ask(real.endpoint, proven, method)).toMatchObject({ ok: true });
   expect([...proven]).toMatchObject([self.id]);
   expect(signed).toBe(1);
-  for (const { door } of others) expect(await ask(door, proven, method)).toMatchObject(refused);
+  for (const { endpoint } of others) expect(await ask(endpoint, proven, method)).toMatchObject(refused);
   expect(await ask(renewed, proven, method)).toMatchObject({ ok: true });
 });
 
 test("TR-20 T61 a server without the proof gets no token, and without the pin no check-in either", async () => {
-  const { door, requests } = await AgentPort.open();
+  const { endpoint, requests } = await AgentPort.open();
   const proven = new Set([self.id]);
-  expect(await ask(door, proven, "Enrol")).toMatchObject(refused);
-  expect(await ask({ ...door, tlsPin: "ab".repeat(32) }, proven, "CheckIn")).toMatchObject(refused);
+  expect(await ask(endpoint, proven, "Enrol")).toMatchObject(refused);
+  expect(await ask({ ...endpoint, tlsPin: "ab".repeat(32) }, proven, "CheckIn")).toMatchObject(refused);
   expect(requests).toEqual([]);
 });
 
@@ -56,10 +56,10 @@ test.each(["CheckIn", "Enrol"] as const)(
   async (method) => {
     const tlsPin = "ab".repeat(32);
     const proven = new Set<BoltId>();
-    for (const { door, requests } of [await AgentPort.open(), await AgentPort.open({ self: newSigner() })])
-      expect([await ask({ ...door, tlsPin }, proven, method), requests, proven.size]).toMatchObject([refused, [], 0]);
-    const { door } = await AgentPort.open({ self });
-    expect(await ask({ ...door, tlsPin }, proven, method)).toMatchObject({ ok: true });
+    for (const { endpoint, requests } of [await AgentPort.open(), await AgentPort.open({ self: newSigner() })])
+      expect([await ask({ ...endpoint, tlsPin }, proven, method), requests, proven.size]).toMatchObject([refused, [], 0]);
+    const { endpoint } = await AgentPort.open({ self });
+    expect(await ask({ ...endpoint, tlsPin }, proven, method)).toMatchObject({ ok: true });
     expect([...proven]).toMatchObject([self.id]);
   },
 );
@@ -75,9 +75,9 @@ test("KE-1 T61 a proxy with the pinned TLS key cannot pass the proof on", async 
   });
   await once(proxy.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void proxy.close());
-  const door = { ...real.door, tlsPin: pin, addresses: [`127.0.0.1:${(proxy.address() as AddressInfo).port}`] };
-  expect(await ask(door, new Set(), "CheckIn")).toMatchObject({ ok: true });
-  expect(await ask(door, new Set([self.id]), "CheckIn")).toMatchObject(refused);
+  const endpoint = { ...real.endpoint, tlsPin: pin, addresses: [`127.0.0.1:${(proxy.address() as AddressInfo).port}`] };
+  expect(await ask(endpoint, new Set(), "CheckIn")).toMatchObject({ ok: true });
+  expect(await ask(endpoint, new Set([self.id]), "CheckIn")).toMatchObject(refused);
 });
 
 test("an agent waits as long for the proof as for the handshake", async () => {
@@ -87,9 +87,9 @@ test("an agent waits as long for the proof as for the handshake", async () => {
   });
   await once(slow.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void slow.close());
-  const door = { bolt: self.id, tlsPin: pin, addresses: [`127.0.0.1:${(slow.address() as AddressInfo).port}`] };
+  const endpoint = { bolt: self.id, tlsPin: pin, addresses: [`127.0.0.1:${(slow.address() as AddressInfo).port}`] };
   const ignore = (): void => undefined;
-  const options = { door, tls, proven: new Set<BoltId>(), connectMs: 1_000, onPush: ignore, onDown: ignore };
+  const options = { endpoint, tls, proven: new Set<BoltId>(), connectMs: 1_000, onPush: ignore, onDown: ignore };
   const line = await AgentConnection.connect({ ...options, handshakeMs: waitTimeoutMs });
   expect(line).toBeInstanceOf(AgentConnection);
   (line as AgentConnection).close();

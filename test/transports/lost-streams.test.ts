@@ -45,8 +45,8 @@ test("an agent is missed whose connection stays open while nothing answers", asy
     relay.close();
   });
   await once(relay.listen(0, "127.0.0.1"), "listening");
-  const door = { ...port.door, addresses: [`127.0.0.1:${(relay.address() as AddressInfo).port}`] };
-  await (await port.lineOf(new TestAgent(1), { door, stays: true })).ask(checkIn(), waitTimeoutMs);
+  const endpoint = { ...port.endpoint, addresses: [`127.0.0.1:${(relay.address() as AddressInfo).port}`] };
+  await (await port.lineOf(new TestAgent(1), { endpoint, stays: true })).ask(checkIn(), waitTimeoutMs);
   for (const socket of sockets) socket.unpipe();
   await expect.poll(() => missed, { timeout: 50_000 }).toEqual([new TestAgent(1).id]);
 });

@@ -27,7 +27,7 @@ interface Bolt {
 const ignore = (): void => undefined;
 
 async function forAgents(): Promise<Bolt> {
-  const { door, port } = await AgentPort.open();
+  const { endpoint: direct, port } = await AgentPort.open();
   const { tls } = new TestAgent(1);
   const ask = async (host: string): Promise<string> => {
     const lines = new AgentConnections({
@@ -37,7 +37,7 @@ async function forAgents(): Promise<Bolt> {
       onPush: ignore,
       onLost: ignore,
     });
-    const endpoint = { ...door, addresses: [`${host}:${port.port}`] };
+    const endpoint = { ...direct, addresses: [`${host}:${port.port}`] };
     const outcome = await lines.send({
       endpoint,
       method: "CheckIn",

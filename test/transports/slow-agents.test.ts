@@ -25,7 +25,7 @@ async function behindLine(times?: ConnectionTimes) {
   const port = await AgentPort.open({}, times);
   port.respondWith(({ bytes, answer }) => (isPart(bytes) ? answer(partBytes, "file-part") : answer(same(), "same")));
   const line = await SlowLine.to(port.port.port);
-  const endpoint = { ...port.door, addresses: [`127.0.0.1:${line.port}`] };
+  const endpoint = { ...port.endpoint, addresses: [`127.0.0.1:${line.port}`] };
   const { tls } = new TestAgent(1);
   const connections = new AgentConnections({ tls, connectMs: waitTimeoutMs, onPush: ignore, onLost: ignore });
   onTestFinished(() => connections.close());

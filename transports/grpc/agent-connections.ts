@@ -22,7 +22,7 @@ export interface AgentConnectionsOptions extends Pick<
   /** The time to connect to one address. */
   readonly connectMs: number;
   /** Called when the home line is lost. The next request opens another. */
-  readonly onLost: (door: BoltEndpoint, end: ConnectionEnd) => void;
+  readonly onLost: (endpoint: BoltEndpoint, end: ConnectionEnd) => void;
 }
 
 export interface AgentCall {
@@ -56,13 +56,13 @@ export class AgentConnections {
   /** Send one request at a time; only requests for parts of files may run beside it. */
   async send(call: AgentCall): Promise<AgentCallOutcome> {
     const { endpoint, method, bytes, timeoutMs, handshakeMs, isToOwner } = call;
-    if (isToOwner && this.#home !== null && !this.#home.isDown && isSame(this.#home.door, endpoint)) {
+    if (isToOwner && this.#home !== null && !this.#home.isDown && isSame(this.#home.endpoint, endpoint)) {
       return this.#home.ask(bytes, timeoutMs);
     }
     if (method === "GetFilePart") return this.#askForPart(call);
     if (isToOwner) this.disconnect();
     const isForCheckIn = isToOwner && method === "CheckIn";
-    const options = { ...this.#options, door: endpoint, handshakeMs, isForCheckIn, wasReplaced: this.#wasReplaced };
+    const options = { ...this.#options, endpoint, handshakeMs, isForCheckIn, wasReplaced: this.#wasReplaced };
     const onDown = (line: AgentConnection, end: ConnectionEnd): void => this.#onDown(line, end);
     const line = await AgentConnection.connect({ ...options, onDown });
     if (!(line instanceof AgentConnection)) return line;
@@ -94,13 +94,13 @@ export class AgentConnections {
   }
 
   #homeAt(bolt: BoltId): AgentConnection | null {
-    return this.#home?.door.bolt === bolt && this.#home.isVerified ? this.#home : null;
+    return this.#home?.endpoint.bolt === bolt && this.#home.isVerified ? this.#home : null;
   }
 
   /** The handshake may have to share the line with the downloads of many machines. */
   #fileLine(endpoint: BoltEndpoint, home: AgentConnection | null): FileLine {
     const lines = (this.#fileLines ??= new Map<BoltId, FileLine>());
-    const options = { ...this.#options, door: home?.door ?? endpoint, handshakeMs: transferLimits.stallMs };
+    const options = { ...this.#options, endpoint: home?.endpoint ?? endpoint, handshakeMs: transferLimits.stallMs };
     const line =
       lines.get(endpoint.bolt) ??
       new FileLine(
@@ -132,7 +132,7 @@ export class AgentConnections {
     if (this.#home !== line) return;
     this.#home = null;
     this.#wasReplaced = end.isReplaced;
-    this.#options.onLost(line.door, end);
+    this.#options.onLost(line.endpoint, end);
   }
 }
 

@@ -19,7 +19,7 @@ function someSpan({ random }: GeneratorContext): string {
   return random.pick(["2s", "15s", "40s", "90s", "1h"]);
 }
 
-/** A beginning, and mostly its end before that of the faults. */
+/** Schedules `begin` now, and in 80% of the cases `end` later, before the faults end. */
 function paired(context: GeneratorContext, begin: EventInput, end: EventInput): ReturnType<EventGenerator> {
   const ending = { atMs: momentAfter(context, 1, context.random.pick([2_000, 30_000, 200_000])), event: end };
   return [{ atMs: context.nowMs, event: begin }, ...(context.random.percent(80) ? [ending] : [])];

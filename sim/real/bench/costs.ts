@@ -82,7 +82,7 @@ async function meanUs(server: TrialServer, count: number, times: number, work: W
 async function abandonedUs(server: TrialServer, bolt: BoltId): Promise<number> {
   const ignore = (): void => undefined;
   const tls = preparedTls(envoyTlsOf(keyOf(0)));
-  const options = { door: doorOf(server, bolt), tls, connectMs: restMs, onPush: ignore, onDown: ignore };
+  const options = { endpoint: doorOf(server, bolt), tls, connectMs: restMs, onPush: ignore, onDown: ignore };
   await sleep(restMs);
   server.signal("SIGSTOP");
   const beforeMs = usageOf(server).cpuMs;

@@ -103,7 +103,7 @@ export class LoadAgent {
       held: message.placement,
       receipt: this.#receipt,
       assignment: this.#assignment,
-      adoptionRequest: signAdoptionRequest({ adopter: this.#connection.door.bolt, ...message }, this.#signer),
+      adoptionRequest: signAdoptionRequest({ adopter: this.#connection.endpoint.bolt, ...message }, this.#signer),
     });
     return replyOf(await sendCheckIn(this.#connection, "unary", bytes))?.type === "placed";
   }
@@ -172,9 +172,9 @@ export function doorOf(server: TrialServer, bolt: BoltId): BoltEndpoint {
   return { bolt, addresses: [`127.0.0.1:${server.grpcPort}`], tlsPin: server.pin() };
 }
 
-export async function connectAgent(door: BoltEndpoint, tls: ClientOptions["tls"]): Promise<AgentConnection> {
+export async function connectAgent(endpoint: BoltEndpoint, tls: ClientOptions["tls"]): Promise<AgentConnection> {
   const ignore = (): void => undefined;
-  const connection = await AgentConnection.connect({ door, tls, connectMs, onPush: ignore, onDown: ignore });
+  const connection = await AgentConnection.connect({ endpoint, tls, connectMs, onPush: ignore, onDown: ignore });
   if (!(connection instanceof AgentConnection)) throw new Error(connection.detail);
   return connection;
 }

@@ -1,7 +1,14 @@
 /**
- * Reads a crate's file, and says which variables each entry of its `resources` depends on. An entry is "open" if it is
- * no resource yet: it has `each`, or a field whose check needs the value of a variable, as `mode: "{{ mode }}"` does.
- * All this follows from the forms of the fields, so it holds for every kind.
+ * Reads a crate's file, and finds the variables that each entry of its `resources` uses.
+ *
+ * A "closed" entry is a resource as it stands. An "open" one becomes resources only once the variables have values,
+ * which expand.ts sees to:
+ *
+ *   - {file: /etc/motd, content: "{{ greeting }}"}    closed: any text passes, so a bolt fills it in later
+ *   - {file: /etc/motd, mode: "{{ mode }}"}           open: a mode cannot be checked without its value
+ *   - {user: "{{ item }}", each: [ann, bob]}          open: it stands for one resource for each item
+ *
+ * Whether an entry is open follows from the forms of its fields, so nothing here depends on the kind of resource.
  */
 import { z } from "zod";
 import { textsOf } from "../../core/kernel/text.ts";
@@ -23,7 +30,7 @@ import { hasLogic, logicOf } from "./logic.ts";
 import { logicComplaint } from "./compute.ts";
 import { TemplateFault } from "../template/template.ts";
 
-/** One entry of `resources`, as YAML has it. */
+/** One entry of `resources` as its author wrote it: a YAML map that may still have `each` and variables. */
 export type Written = Readonly<Record<string, unknown>>;
 
 export interface WrittenCrate extends YamlFile<CrateFile> {
@@ -32,7 +39,7 @@ export interface WrittenCrate extends YamlFile<CrateFile> {
   readonly edition: Edition;
 }
 
-/** The value of the file has no resource in the place of an open entry. */
+/** Parses and checks a crate's file. In `value.resources` of the result, an open entry or an assertion is undefined. */
 export function readCrate(
   text: string,
   options: Omit<YamlOptions<CrateFile>, "schema">,
@@ -95,7 +102,7 @@ function complaintsOfOpen(file: unknown): PathComplaint[] {
 
 const assertionEntries = new WeakSet<Written>();
 
-/** The entry for an assertion (assertions.ts). */
+/** Makes the entry that stands for an assertion: a command that always fails (core/policy/assertion.ts). */
 export function assertionEntry(message: string, rest: Written): Written {
   const entry = {
     command: assertionPrefix + message.trim().replace(/\s+/gu, " "),
@@ -111,6 +118,9 @@ export function isAssertion(entry: Written): boolean {
   return assertionEntries.has(entry);
 }
 
+/**
+ * Assertions follow the resources among the entries. This turns a path into one of them into its place under `assert`.
+ */
 function pathOfAssertion([section, at, key, ...rest]: Path, resources: number): Path | undefined {
   if (section !== "resources" || typeof at !== "number" || at < resources) return undefined;
   return ["assert", at - resources, key === "when" ? "that" : key === "each" ? key : "message", ...rest];
@@ -145,15 +155,21 @@ export function hasBraces(value: unknown): boolean {
 function isOpen(entry: Written, edition: Edition): boolean {
   if ("each" in entry) return true;
   const kind = hasBraces(entry) ? writtenKindOf(entry) : undefined;
-  return kind?.fields.some(({ key, form }) => isFilled(entry, key) && needsValues(form, entry[key], edition)) === true;
+  return kind?.fields.some(({ key, form }) => takesVariables(entry, key) && needsValues(form, entry[key], edition)) === true;
 }
 
-/** False for the fields that have a language of their own, and get their variables beside their text. */
-export function isFilled(entry: Written, key: string): boolean {
+/**
+ * Whether variables are put into the text of this field. They are not put into a condition or a template, which have
+ * languages of their own and get the values beside their text.
+ */
+export function takesVariables(entry: Written, key: string): boolean {
   return key !== "when" && (key !== "content" || entry["template"] === undefined || entry["template"] === false);
 }
 
-/** Whether a field can only be checked, or is only a resource's, once the values of its variables are known. */
+/**
+ * Whether a field needs the values of its variables at the publish. It does if it has logic, if it uses a variable in a
+ * way that a bolt cannot fill in, or if it does not pass its check as it is written.
+ */
 function needsValues(form: Form, written: unknown, edition: Edition): boolean {
   if (edition === 2 && textsOf(written).some(hasLogic)) return true;
   const references = hasBraces(written) ? textsOf(written).flatMap((text) => referencesIn(text)) : [];
@@ -163,12 +179,12 @@ function needsValues(form: Form, written: unknown, edition: Edition): boolean {
 /** What is wrong with an open entry whatever its variables are, so that also an entry without any item is checked. */
 function openComplaints({ each, ...entry }: Written, edition: Edition): PathComplaint[] {
   const found = validateValue(resourceEntry, entry);
-  const ofEach = validateValue(eachItems.optional(), each);
-  const waits = ({ path: [key = ""] }: PathComplaint): boolean =>
+  const checkedEach = validateValue(eachItems.optional(), each);
+  const awaitsVariables = ({ path: [key = ""] }: PathComplaint): boolean =>
     textsOf(entry[key]).some((text) => referencesIn(text).length > 0 || (edition === 2 && hasLogic(text)));
   const fields =
-    edition === 2 ? Object.keys(entry).filter((key) => isFilled(entry, key) && !hasBraces(entry["template"])) : [];
-  const ofLogic = fields.flatMap((key) =>
+    edition === 2 ? Object.keys(entry).filter((key) => takesVariables(entry, key) && !hasBraces(entry["template"])) : [];
+  const logicComplaints = fields.flatMap((key) =>
     textsOf(entry[key])
       .filter(hasLogic)
       .flatMap((text) => {
@@ -177,18 +193,19 @@ function openComplaints({ each, ...entry }: Written, edition: Edition): PathComp
       }),
   );
   return [
-    ...ofLogic,
-    ...(found.ok ? [] : found.complaints.filter((one) => one.isKey || !waits(one))),
-    ...(ofEach.ok ? [] : ofEach.complaints.map((one) => ({ ...one, path: ["each", ...one.path] }))),
+    ...logicComplaints,
+    ...(found.ok ? [] : found.complaints.filter((one) => one.isKey || !awaitsVariables(one))),
+    ...(checkedEach.ok ? [] : checkedEach.complaints.map((one) => ({ ...one, path: ["each", ...one.path] }))),
   ];
 }
 
-/** The names that an entry mentions. It needs the very values of the `shaping` ones, and the others only by name. */
-export interface Mentions {
+/** The names of the variables that an entry uses. */
+export interface UsedNames {
   readonly all: readonly string[];
-  readonly shaping: readonly string[];
-  /** The keys of the fields that need values. */
-  readonly shapedKeys: ReadonlySet<string>;
+  /** The names whose values the publish needs. Any other can stay `{{ name }}`, for a bolt to fill in. */
+  readonly neededByValue: readonly string[];
+  /** The keys of the fields that need values at the publish. */
+  readonly keysNeedingValues: ReadonlySet<string>;
 }
 
 /** The names in the condition of an entry. conditions.ts reports one that cannot be parsed. */
@@ -197,17 +214,17 @@ export function namesOfCondition({ when }: Written): readonly string[] {
   return condition === null || condition instanceof ConditionFault ? [] : usesIn(condition).map(({ name }) => name);
 }
 
-export function mentionsOf(entry: Written, { fields }: WrittenKind, edition: Edition): Mentions {
+export function usedNamesOf(entry: Written, { fields }: WrittenKind, edition: Edition): UsedNames {
   // While `template` is a variable, the content may turn out to be a plain text.
   const filled = fields.filter(
-    ({ key }) => key in entry && (isFilled(entry, key) || (key === "content" && entry["template"] !== true)),
+    ({ key }) => key in entry && (takesVariables(entry, key) || (key === "content" && entry["template"] !== true)),
   );
-  const shapedKeys = new Set(filled.flatMap(({ key, form }) => (needsValues(form, entry[key], edition) ? key : [])));
+  const keysNeedingValues = new Set(filled.flatMap(({ key, form }) => (needsValues(form, entry[key], edition) ? key : [])));
   const namesAt = (key: string): string[] => textsOf(entry[key]).flatMap((text) => namesInText(text, edition));
   return {
     all: ["each", ...filled.map(({ key }) => key)].flatMap(namesAt),
     // The condition decides whether a wrong value matters.
-    shaping: [...["each", ...shapedKeys].flatMap(namesAt), ...namesOfCondition(entry)],
-    shapedKeys,
+    neededByValue: [...["each", ...keysNeedingValues].flatMap(namesAt), ...namesOfCondition(entry)],
+    keysNeedingValues,
   };
 }

@@ -19,7 +19,7 @@ import type { Notation } from "../../core/policy/variable-value.ts";
 import type { Path, Problem } from "../yaml/problem.ts";
 import { ItemKeys } from "./item-keys.ts";
 import { loadCrate, problemsMax, type LoadedCrate } from "./check.ts";
-import { hasBraces, mentionsOf, namesOfCondition, type Written } from "./entries.ts";
+import { hasBraces, usedNamesOf, namesOfCondition, type UsedNames, type Written } from "./entries.ts";
 import type { StacksFiles } from "./files.ts";
 import { inEachCase, itemsOf, itemText, make, type Entry, type Fault, type Made, type Making } from "./make.ts";
 import type { StacksNotations } from "./notations.ts";
@@ -172,7 +172,7 @@ interface Varying extends Entry {
   readonly at: number;
   /** The variables that may matter to it, and those of them whose very values do. */
   readonly reached: ReadonlySet<string>;
-  readonly shapers: ReadonlySet<string>;
+  readonly valuesNeeded: ReadonlySet<string>;
   /** Its resources, by the values of a line that matter to it. The key of a line without any is "". */
   readonly byValues: Map<string, readonly MadeFrom[]>;
   /** Its resources by their text, so that equal ones are kept once. */
@@ -203,7 +203,7 @@ class CrateExpansion {
   /** By the name of a variable, the entries that it may matter to. */
   readonly #reaching = new Map<string, Varying[]>();
   /** The same for the entries that need its very value. */
-  readonly #shaped = new Map<string, Varying[]>();
+  readonly #needingValue = new Map<string, Varying[]>();
   /** The problems so far, by place and text, since many lines may run into one. */
   readonly #told = new Set<string>();
   readonly #values: CrateValues;
@@ -284,7 +284,7 @@ class CrateExpansion {
     let unmade = [...this.#varying.values()];
     for (const placed of lines.length === 0 ? [undefined] : lines) {
       const variables = placed === undefined ? [] : this.#distinguishing(placed.line);
-      const key = this.#keyOf(variables, this.#shaped);
+      const key = this.#keyOf(variables, this.#needingValue);
       const known = groups.get(key);
       if (known !== undefined) {
         known.matches.push(placed?.line.match ?? "");
@@ -306,7 +306,7 @@ class CrateExpansion {
   /** The values by which lines are told apart. For logic, "80" differs from 80. */
   #distinguishing(line: PolicyLine): Variables {
     const isQuoted = (name: string): boolean =>
-      this.#written.edition === 2 && this.#shaped.has(name) && this.#shared.notations.of(line, name).notation === "1";
+      this.#written.edition === 2 && this.#needingValue.has(name) && this.#shared.notations.of(line, name).notation === "1";
     return line.variables
       .filter(([name]) => this.#reaching.has(name))
       .map(([name, value]) => [name, isQuoted(name) ? `${value}\u0000` : value]);
@@ -315,10 +315,10 @@ class CrateExpansion {
   #add(written: Written, at: number): void {
     const closed = this.#written.resources[at];
     const kind = required(writtenKindOf(written), "the schema accepted a resource of no kind");
-    const mentions = mentionsOf(written, kind, this.#written.edition);
+    const usedNames = usedNamesOf(written, kind, this.#written.edition);
     const others = this.#othersNamedBy(written);
     const reached = this.#reach([
-      ...mentions.all,
+      ...usedNames.all,
       ...this.#namesBeside(written, closed),
       ...others.flatMap(({ all }) => all),
     ]);
@@ -326,18 +326,18 @@ class CrateExpansion {
     const computed = [...reached].filter((name) =>
       [this.#usesOfCrate, this.#usesOfLines].some((uses) => uses.get(name)?.isComputed),
     );
-    const shapers = this.#reach([...computed, ...mentions.shaping, ...others.flatMap(({ shaping }) => shaping)]);
-    for (const name of shapers) reached.add(name);
+    const valuesNeeded = this.#reach([...computed, ...usedNames.neededByValue, ...others.flatMap(({ neededByValue }) => neededByValue)]);
+    for (const name of valuesNeeded) reached.add(name);
     const { crate, problemAt } = this.#loaded;
     const entry: Varying = {
-      ...mentions,
+      ...usedNames,
       written,
       kind,
       placeOf: (path) => placeIn(problemAt, ["resources", at, ...path]),
       notationOfEach: () => this.#shared.notations.ofEach(crate, at),
       at,
       reached,
-      shapers,
+      valuesNeeded,
       byValues: new Map(),
       distinct: new Map(),
       itemKeys: new ItemKeys(written),
@@ -345,22 +345,22 @@ class CrateExpansion {
     };
     this.#varying.set(at, entry);
     for (const name of reached) append(this.#reaching, name, entry);
-    for (const name of shapers) append(this.#shaped, name, entry);
+    for (const name of valuesNeeded) append(this.#needingValue, name, entry);
   }
 
   /** What the entries with `each` mention that this one names as a whole. */
-  #othersNamedBy(written: Written): ReturnType<typeof mentionsOf>[] {
+  #othersNamedBy(written: Written): UsedNames[] {
     const ids = "each" in written || this.#byId.size === 0 ? [] : [written["depends_on"], written["notify"]].flat();
     return ids
       .flatMap((id) => (typeof id === "string" ? this.#entriesNamed(id) : []))
       .map((at) => required(this.#written.entries[at], "an entry is missing"))
       .map((other) => {
-        const mentions = mentionsOf(
+        const usedNames = usedNamesOf(
           other,
           required(writtenKindOf(other), "an entry has no kind"),
           this.#written.edition,
         );
-        return { ...mentions, all: [...mentions.all, ...this.#namesBeside(other, undefined)] };
+        return { ...usedNames, all: [...usedNames.all, ...this.#namesBeside(other, undefined)] };
       });
   }
 
@@ -400,20 +400,20 @@ class CrateExpansion {
 
   /** The entries that a line's value may change. A plain text changes only those that need it, or had something else. */
   #reachedBy(name: string, value: string): readonly Varying[] {
-    return (this.#keyOf([[name, value]], noNames) === "" ? this.#shaped : this.#reaching).get(name) ?? [];
+    return (this.#keyOf([[name, value]], noNames) === "" ? this.#needingValue : this.#reaching).get(name) ?? [];
   }
 
-  #valuesKey({ reached, shapers }: Varying, variables: Variables): string {
+  #valuesKey({ reached, valuesNeeded }: Varying, variables: Variables): string {
     return this.#keyOf(
       variables.filter(([name]) => reached.has(name)),
-      shapers,
+      valuesNeeded,
     );
   }
 
   /** A text that is equal for values that make equal resources; empty if they make those of the defaults. */
-  #keyOf(variables: Variables, shapers: Pick<ReadonlySet<string>, "has">): string {
+  #keyOf(variables: Variables, valuesNeeded: Pick<ReadonlySet<string>, "has">): string {
     const parts = variables.flatMap(([name, value]): unknown[] => {
-      if (shapers.has(name) || !this.#values.read(name, value).isPlain) return [[name, value]];
+      if (valuesNeeded.has(name) || !this.#values.read(name, value).isPlain) return [[name, value]];
       return beginningsOf(name).some((one) => (one === name ? this.#usesOfCrate.has(one) : this.#isExpanded(one)))
         ? [name]
         : [];
@@ -540,10 +540,10 @@ class CrateExpansion {
     const given = new Set(owners.flatMap(({ variables }) => variables.map(([name]) => name)));
     const names = [...this.#reaching.keys()].filter((name) => given.has(name)).sort();
     // A value that stands in the place of a private key is hidden like a secret, and resources no longer show which.
-    const ofKeys = [...this.#varying.values()].flatMap(({ written, shaping, distinct }) =>
+    const ofKeys = [...this.#varying.values()].flatMap(({ written, neededByValue, distinct }) =>
       [...textsOf(written), ...templatesOf([...distinct.values()])]
         .flatMap(namesOfKeysIn)
-        .flatMap((name) => (isItemName(name) ? shaping : name)),
+        .flatMap((name) => (isItemName(name) ? neededByValue : name)),
     );
     const hidden = this.#reach(ofKeys);
     const isSecret = (name: string): boolean => this.#shared.secrets.names.has(name) || hidden.has(name);

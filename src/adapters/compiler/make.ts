@@ -14,9 +14,9 @@ import {
   assertionEntry,
   isAssertion,
   hasBraces,
-  isFilled,
+  takesVariables,
   namesOfCondition,
-  type Mentions,
+  type UsedNames,
   type Written,
 } from "./entries.ts";
 import type { StacksFiles } from "./files.ts";
@@ -44,7 +44,7 @@ import { required } from "../../core/kernel/assert.ts";
 import { ConditionFault, parseCondition, testsIn } from "../../core/policy/conditions/grammar.ts";
 
 /** An entry of a crate's `resources`, and what is known about it before any line. */
-export interface Entry extends Mentions {
+export interface Entry extends UsedNames {
   readonly written: Written;
   readonly kind: WrittenKind;
   /** The place of a path within the entry. */
@@ -197,7 +197,7 @@ function filledEntry(entry: Entry, item: Value | undefined, making: Making): { f
   // Whether the content is filled depends on `template`, so it comes last.
   const fields = entry.kind.fields.filter(({ key }) => hasBraces(filled[key]));
   for (const { key, form } of fields.sort((a, b) => Number(a.key === "content") - Number(b.key === "content"))) {
-    if (!isFilled(filled, key)) continue;
+    if (!takesVariables(filled, key)) continue;
     const found = attempt([key], () => ({ value: fieldValue(entry, key, form, item, making) }));
     if ("path" in found) faults.push(found);
     filled[key] = "path" in found ? undefined : found.value;
@@ -282,7 +282,7 @@ function fieldValue(
     origin,
     item,
   );
-  return value && inForm(form, value, entry.shapedKeys.has(key), scope, written);
+  return value && inForm(form, value, entry.keysNeedingValues.has(key), scope, written);
 }
 
 /** `package {{ names }}` stands for one id for each of the names. */
@@ -299,18 +299,18 @@ const flagWords: ReadonlyMap<string, boolean> = new Map([
 
 /**
  * Reads a value as a field of this form. What does not fit is passed on for the schema to refuse. Plain variables are
- * filled in only where the form needs it, and only in a field that `isShaped`: for others, lines share the result.
+ * filled in only where the form needs it, and only in a field that `needsValues`: for others, lines share the result.
  */
-function inForm(form: Form, value: Value, isShaped: boolean, scope: Scope, written: VariableValue): unknown {
+function inForm(form: Form, value: Value, needsValues: boolean, scope: Scope, written: VariableValue): unknown {
   if (form.type === "list" && value.type === "list")
-    return value.items.map((one) => inForm(form.item, one, isShaped, scope, written));
+    return value.items.map((one) => inForm(form.item, one, needsValues, scope, written));
   if (value.type !== "text") {
     if (form.type === "text")
       throw new ValueFault(notText(value, typeof written === "string" ? written : JSON.stringify(written)));
     return withoutPlaces(value);
   }
   const passes = (text: string): boolean => form.type === "text" && formSchema(form).safeParse(text).success;
-  if (value.text.includes("{{") && (!isShaped || passes(value.text))) return value.text;
+  if (value.text.includes("{{") && (!needsValues || passes(value.text))) return value.text;
   const text = scope.filled(value.text);
   if (text.includes("{{") && !passes(text)) refuseFacts(text);
   if (form.type === "flag") return flagWords.get(text.toLowerCase()) ?? text;
@@ -340,7 +340,7 @@ function placesText(entry: Entry, [key = "", index]: Path, item: Value | undefin
       if (value.type === "text" && places.size < 4) add(value.text);
     }
   };
-  if (isFilled(entry.written, String(key)))
+  if (takesVariables(entry.written, String(key)))
     for (const text of [written].flat())
       if (typeof text === "string" && !(scope.edition === 2 && hasLogic(text))) add(text);
   if (places.size > 0) return ` The value comes from ${[...places].slice(0, 3).join(" and ")}.`;

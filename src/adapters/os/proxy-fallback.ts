@@ -6,7 +6,7 @@
 import { hostOf, proxyFor, type Settings } from "./proxy-settings.ts";
 
 type Route = "proxy" | "direct";
-type Attempt<Made, Failure> = { readonly made: Made } | { readonly failure: Failure };
+type Attempt<Made, Failure> = { readonly connected: Made } | { readonly failure: Failure };
 /** Each must close its connection when `lost` aborts, which never happens to the one that is used. */
 type Routes<Made, Failure> = Readonly<Record<Route, (lost: AbortSignal) => Promise<Attempt<Made, Failure>>>>;
 
@@ -40,7 +40,7 @@ export async function byEitherRoute<Made, Failure>(
     return await new Promise((resolve, reject) => {
       const end = (route: Route, attempt: Attempt<Made, Failure>): void => {
         if (lost[route].signal.aborted) return;
-        if ("made" in attempt) {
+        if ("connected" in attempt) {
           lastRoutes.set(host, route);
           lost[otherThan(route)].abort();
           return resolve(attempt);
@@ -65,7 +65,7 @@ export async function byEitherRoute<Made, Failure>(
 
 export function attemptOf<Made>(making: Promise<Made>): Promise<Attempt<Made, Error>> {
   return making.then(
-    (made) => ({ made }),
+    (connected) => ({ connected }),
     (failure: Error) => ({ failure }),
   );
 }

@@ -56,42 +56,49 @@ export type AgentRequest =
       readonly type: "enroll";
       readonly hostname: string;
       readonly token: SignedEnrollmentToken;
-      /** An earlier request had no reply, so some bolt may have the agent on record. */
+      /** Set when an earlier request to enroll got no reply, so that some bolt may already have the agent on record. */
       readonly again: boolean;
-      /** Asks its owner for another hostname: the placement that it holds under the old one. */
+      /** Set to ask the owner for a new hostname. It is the placement that the agent holds under the old one. */
       readonly renames?: Placement;
     }
   | {
       readonly type: "check-in";
       readonly hostname: Hostname;
+      /** The placement that the agent holds, which names the bolt that it takes for its owner. */
       readonly held: Placement;
-      /** For `held`; sent until the owner has answered once, and whenever a bolt asks with `show`. */
+      /**
+       * The agent's signature that it has accepted `held`. It is sent until the owner has answered once, and whenever a
+       * bolt asks for it with the reply `show`.
+       */
       readonly receipt: SignedReceipt | null;
-      /** By the bolt that placed it there; sent with receipt and adoption request, which prove nothing without it. */
+      /**
+       * The signature of the bolt that made the placement `held`. It accompanies a receipt or an adoption request,
+       * which prove nothing without it.
+       */
       readonly assignment: SignedAssignment | null;
       /** Asks this bolt to adopt the envoy; only when its owner does not answer, or is out of the spanner. */
       readonly adoptionRequest: SignedAdoptionRequest | null;
       /** Fingerprint of the catalog it holds, 32 hex digits; empty before any. */
       readonly fingerprint: string;
-      /** The stamp that came with that catalog; empty without one. Older agents leave it out. */
+      /** The version stamp that came with that catalog, or empty if none did. Older agents leave the field out. */
       readonly mark?: VersionStamp;
-      /** Its guard has taken that catalog back, and refuses it. */
+      /** Set when the agent's guard has undone that catalog, and the agent refuses to apply it again. */
       readonly isTakenBack?: true;
-      /** It is guarded, and has a run that it could not report yet. */
+      /** Set during a rollout, while the agent guards its machine and a run is still unreported. */
       readonly owesReport?: true;
-      /** Its run waits for a file. */
+      /** Set while a run waits for a file to download. */
       readonly download?: RunDownload;
-      /** An ephemeral machine signs off. A bolt of 0.2.0 does not see this, and serves it. */
+      /** Set when an ephemeral machine shuts down. Bolts of 0.2.0 ignore the field, and serve the check-in as usual. */
       readonly isLeaving?: true;
-      /** Number of the last reported run; 0 before any. */
+      /** The number of the last run that the agent has reported; 0 before the first. */
       readonly reported: number;
-      /** Rank of the fallback list it holds; 0 without one. */
+      /** The rank of the agent's list of fallback bolts; 0 if it has none. */
       readonly fallback: number;
-      /** That list is signed by another bolt than its owner. */
+      /** Set when that list was signed by a bolt other than the agent's owner. */
       readonly hasForeignList?: true;
-      /** Number of the push in the last reply, which acknowledges it; 0 without one. */
+      /** Acknowledges a push by repeating its number from the last reply; 0 if that had none. */
       readonly push: number;
-      /** The holds under which it makes no run; left out without any. */
+      /** The holds that keep the agent from running; left out if there are none. */
       readonly holds?: readonly Pause[];
       /** The facts of the machine; left out while its bolt has them. */
       readonly facts?: PackedFacts;
@@ -145,7 +152,7 @@ export type AgentReply =
   | { readonly type: "show" }
   /** The machine has signed off, as its check-in asked. */
   | { readonly type: "left" }
-  /** Not now; the placement stays. */
+  /** The bolt cannot serve the request now. The agent keeps its placement, and tries again after `retryMs`. */
   | {
       readonly type: "wait";
       readonly retryMs: number;
@@ -189,9 +196,12 @@ export interface ServedReply {
   readonly wantsFacts?: true;
   /** Above 0: an operator wants a run now. The next check-in returns the number. */
   readonly push: number;
-  /** The stamp to keep and show, for an agent that has the catalog of the served version after this reply. */
+  /**
+   * The stamp of the served version, which the agent keeps and sends back at each check-in. It is given only if the
+   * agent has the catalog of that version after this reply.
+   */
   readonly mark?: VersionStamp;
-  /** Lists and the release, for an agent that does not hold them. */
+  /** The lists of authors and the signed release, for an agent that does not have them yet. */
   readonly signing?: Signing;
   /** Present while the catalog that the agent has after this reply is of an unfinished rollout. */
   readonly guard?: GuardTerms;

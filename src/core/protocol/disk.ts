@@ -22,24 +22,6 @@ export const soundDisk: DiskReport = { states: [], damagedCopies: [] };
 
 /** The states that concern a peer: it learns only about its own copy. Null asks for those of the server itself. */
 export function statesFor({ states, damagedCopies }: DiskReport, peer: BoltId | null): readonly DiskState[] {
-  return damagedCopies.some((primary) => primary === (peer ?? primary)) ? [...states, "copy-damaged"] : states;
-}
-
-/**
- * Why a primary cannot hand its machines over, and how its standby gets them all the same; null if it can. A server
- * whose disk hangs cannot even stop in order.
- */
-export function whyStuck(
-  name: string,
-  states: readonly string[],
-  isFailed: boolean,
-): { readonly why: string; readonly next: string } | null {
-  const promote = `then, on its standby, run vigocli server promote ${name}`;
-  if (states.includes("hung"))
-    return {
-      why: `the disk of ${name} hangs`,
-      next: `end vigosrv on ${name} with SIGKILL, or switch ${name} off; ${promote}`,
-    };
-  if (!isFailed && !states.includes("deleted")) return null;
-  return { why: `the disk of ${name} takes no writes`, next: `stop vigosrv on ${name}; ${promote}` };
+  const hasDamagedCopy = peer === null ? damagedCopies.length > 0 : damagedCopies.includes(peer);
+  return hasDamagedCopy ? [...states, "copy-damaged"] : states;
 }

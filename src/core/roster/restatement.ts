@@ -1,4 +1,7 @@
-/** Says when older bolts, which serve the last POLICY row in row order, need the live version restated, and by whom. */
+/**
+ * Decides when the live version has to be published again for bolts of 0.1.0, which serve the last POLICY row in row
+ * order, and which bolt does that. rooms/policy/restating.ts writes the row.
+ */
 import type { BoltId } from "../kernel/id.ts";
 import { prefaceOf, restatedBy } from "./policy-order.ts";
 import type { Roster } from "./roster.ts";
@@ -13,7 +16,7 @@ export interface DueRestatement {
   readonly isOwn: boolean;
 }
 
-/** The live version, if older bolts would serve other bytes and `bolt` is one to tell them. */
+/** The live version, if older bolts would serve another policy and `bolt` may restate it for them. */
 export function dueRestatement(roster: Roster, bolt: BoltId): DueRestatement | undefined {
   const view = roster.view();
   const live = view.policies.at(-1);

@@ -246,7 +246,7 @@ export class AdminClient {
       proxy: (lost) => attemptOf(tunneled(AbortSignal.any([deadline, lost]))),
       direct: (lost) => attemptOf(directly(directDialMs, AbortSignal.any([deadline, lost]))),
     });
-    if ("made" in attempt) return attempt.made;
+    if ("connected" in attempt) return attempt.connected;
     const { proxy, direct } = attempt.failure;
     throw withProxyCause(unreachable(target.server, direct, deadline.aborted), written, proxy);
   }

@@ -105,7 +105,7 @@ function statusOf(state: StateDir, root: string | null): AgentStatus {
   const isBack =
     guard?.fingerprint === policy?.catalog?.fingerprint && (guard?.phase === "refusing" || guard?.phase === "trying");
   const assigned = place?.assignment.message ?? null;
-  const door = place === null ? null : new OwnerEndpoints().owner(place);
+  const endpoint = place === null ? null : new OwnerEndpoints().owner(place);
   return {
     state: place === null ? "not enrolled" : "enrolled",
     folder: state.folder,
@@ -118,7 +118,7 @@ function statusOf(state: StateDir, root: string | null): AgentStatus {
     ...(isCopy({ state, root }, place) && { isCopy: true }),
     ...(state.isLeaving() && { isLeaving: true }),
     ...(state.hasTokenFile() && { tokenFile: state.tokenFile }),
-    owner: door,
+    owner: endpoint,
     placement:
       assigned === null ? null : { fence: assigned.placement.fence, generation: assigned.placement.generation },
     fallback: (place?.fallback?.message.endpoints ?? []).map(({ bolt }) => bolt),

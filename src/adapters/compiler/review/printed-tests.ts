@@ -12,7 +12,7 @@ import {
 } from "../../../core/policy/variable-value.ts";
 import type { Place } from "../../template/template.ts";
 import type { Path, Problem } from "../../yaml/problem.ts";
-import { isFilled } from "../entries.ts";
+import { takesVariables } from "../entries.ts";
 import { pathsTo, type ReadStacks } from "./logic.ts";
 import { verbatim } from "./templates.ts";
 
@@ -101,7 +101,7 @@ export function printedTestWarnings({ lines, crates, unexpanded, secrets }: Read
       });
     const inFields = entries.flatMap((entry, at) =>
       Object.keys(entry).flatMap((key) =>
-        isFilled(entry, key) ? pathsTo(entry[key], ["resources", at, key], isFaulty) : [],
+        takesVariables(entry, key) ? pathsTo(entry[key], ["resources", at, key], isFaulty) : [],
       ),
     );
     return [

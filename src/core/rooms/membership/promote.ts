@@ -8,7 +8,7 @@
 import type { BoltId } from "../../kernel/id.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import { ofMs } from "../../kernel/time.ts";
-import { whyStuck } from "../../protocol/disk.ts";
+import { whyStuck } from "../../protocol/disk-advice.ts";
 import type { Promote } from "../../protocol/pair.ts";
 import { findBolt, nameOf, ownName } from "../../roster/names.ts";
 import { pairingOf } from "../../roster/pairs.ts";

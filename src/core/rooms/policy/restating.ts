@@ -1,8 +1,10 @@
 /**
- * Where row order ends on other bytes than the order of versions, this bolt writes the live version once more, as a
- * restatement, which only older bolts take for a new one (PO-104).
+ * Publishes the live version again for the sake of bolts of 0.1.0 (PO-104). Those serve the last POLICY row in row
+ * order, while later releases work out an order of versions. If the last row has another policy than the live version,
+ * this bolt writes a "restatement": a POLICY row that repeats the live version, and that only the old bolts take for a
+ * new one.
  *
- *   agreed --row order ends on other bytes--> waiting --still so--> writing --on disk--> agreed
+ *   agreed --the last row has another policy--> waiting --still so--> writing --on disk--> agreed
  */
 import { cover } from "../../kernel/coverage.ts";
 import { after, micros, ofMs } from "../../kernel/time.ts";

@@ -46,7 +46,7 @@ function readBody(body: RowDraft["body"], verifier: Verifier = toySignatures): B
 const flipped = (bytes: Uint8Array): Uint8Array => bytes.map((byte, at) => (at === 0 ? byte ^ 1 : byte));
 const inert = { kind: "inert", why: "a proof in it does not hold" };
 
-test("WI-2 T13 a body whose inner proof does not hold counts as nothing, though its row is signed", () => {
+test("WI-2 T13 a signed row is inert if a proof inside its body is invalid", () => {
   expect(readBody(admit).kind).toBe("admit");
   expect(readBody(leave).kind).toBe("leave");
   const bodies: RowDraft["body"][] = [
@@ -65,7 +65,7 @@ test("WI-2 T13 a body whose inner proof does not hold counts as nothing, though 
   expect(signed(required(bodies[0], "the first")).message.body).toMatchObject(inert);
 });
 
-test("WI-2 T10 a body with a key that may not be believed counts as nothing", () => {
+test("WI-2 T10 a row is inert if its body has a key that the verifier rejects", () => {
   const but = (name: string): Verifier => {
     return { ...toySignatures, acceptsKey: (key) => Buffer.from(key).toString("hex") !== keyOf(name) };
   };
@@ -74,7 +74,7 @@ test("WI-2 T10 a body with a key that may not be believed counts as nothing", ()
   expect(checkRow(signedBytesOf(signed(admit)), but("east"))).toBeInstanceOf(Malformed);
 });
 
-test("WI-2 a row from our disk is judged again where its body counts as another kind than it was kept as", () => {
+test("WI-2 a stored row is verified again if it was stored as inert", () => {
   const none: Verifier = { acceptsKey: () => false, verify: () => false };
   const kindOf = (judged: string, verifier: Verifier, body: RowDraft["body"] = admit): string => {
     const row = trustRow(signedBytesOf(signed(body)), judged, verifier);
