@@ -32,7 +32,7 @@ import {
 } from "../../src/core/policy/conditions/selection.ts";
 import { envoyValues } from "../../src/core/policy/fill.ts";
 import { sortResources } from "../../src/core/policy/order.ts";
-import { assertionOf } from "../../src/core/policy/edition.ts";
+import { assertionOf } from "../../src/core/policy/assertion.ts";
 import { isAbsent } from "../../src/core/policy/merge.ts";
 import { pathOf } from "../../src/core/policy/subject.ts";
 

@@ -117,7 +117,11 @@ test("EN-2 EN-4 T31 T32 tokens and names that let nobody in are refused with wha
   expectRefused(await givesUp("web1.west.example.com", wide), "OWNER_UNAVAILABLE", 5);
   const read = decodeToken(wide, signatures);
   if (!read.ok) throw new Error("the token cannot be read");
-  const strangers = read.value.endpoints.map((endpoint) => ({ ...endpoint, bolt: newSigner().id, tlsPin: "ab".repeat(32) }));
+  const strangers = read.value.endpoints.map((endpoint) => ({
+    ...endpoint,
+    bolt: newSigner().id,
+    tlsPin: "ab".repeat(32),
+  }));
   const forged = encodeToken({ ...read.value, endpoints: strangers });
   const unmet = await givesUp("web9.east.example.com", forged);
   expectRefused(unmet, "NO_ANSWER", 5);

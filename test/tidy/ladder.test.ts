@@ -27,7 +27,7 @@ test.each([
   ["the world and its oracles", "sim/world/a.ts", "../invariants/b.ts", "stands above"],
   ["the library and the command line", "sim/library/a.ts", "../cli/b.ts", "one rung"],
   ["a new folder of sim", "sim/cli/a.ts", "../elsewhere/b.ts", "in no folder"],
-  ["a folder of no name", "src/core/kernel/a.ts", "../elsewhere/b.ts", "in no folder"],
+  ["a folder that is not on the ladder", "src/core/kernel/a.ts", "../elsewhere/b.ts", "in no folder"],
 ])("TI-1 the checker refuses: %s", (_what, path, specifier, why) => {
   expect(importing(path, specifier)).toEqual([expect.stringContaining(why)]);
 });

@@ -52,6 +52,8 @@ test("an accepted connection gets the longer time for its handshake, and no seco
     setTimeout(() => near.pipe(far).pipe(near), 1_500);
   });
   const endpoint = { ...own.endpoint, addresses: [slow, slow] };
-  expect(await own.line(agent, { endpoint, connectMs: 1_000, handshakeMs: waitTimeoutMs })).toBeInstanceOf(AgentConnection);
+  expect(await own.line(agent, { endpoint, connectMs: 1_000, handshakeMs: waitTimeoutMs })).toBeInstanceOf(
+    AgentConnection,
+  );
   expect(connections).toBe(1);
 });

@@ -57,7 +57,11 @@ test.each(["CheckIn", "Enrol"] as const)(
     const tlsPin = "ab".repeat(32);
     const proven = new Set<BoltId>();
     for (const { endpoint, requests } of [await AgentPort.open(), await AgentPort.open({ self: newSigner() })])
-      expect([await ask({ ...endpoint, tlsPin }, proven, method), requests, proven.size]).toMatchObject([refused, [], 0]);
+      expect([await ask({ ...endpoint, tlsPin }, proven, method), requests, proven.size]).toMatchObject([
+        refused,
+        [],
+        0,
+      ]);
     const { endpoint } = await AgentPort.open({ self });
     expect(await ask({ ...endpoint, tlsPin }, proven, method)).toMatchObject({ ok: true });
     expect([...proven]).toMatchObject([self.id]);

@@ -105,7 +105,12 @@ test("a bolt that cannot be dialed says when an agent has reached it", async () 
   await expect.poll(() => seenBy(east)?.machineContact).toBe("none");
   const endpoint = { bolt: west.id, addresses: west.address().grpc, tlsPin: west.tls.pin };
   const calls = { onPush: () => undefined, onDown: () => undefined };
-  const line = await AgentConnection.connect({ endpoint, tls: new TestAgent(1).tls, connectMs: waitTimeoutMs, ...calls });
+  const line = await AgentConnection.connect({
+    endpoint,
+    tls: new TestAgent(1).tls,
+    connectMs: waitTimeoutMs,
+    ...calls,
+  });
   if (line instanceof AgentConnection) onTestFinished(() => line.close());
   await expect.poll(() => seenBy(east)?.machineContact).toBe("local");
 });

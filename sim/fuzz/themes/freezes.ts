@@ -1,4 +1,4 @@
-/** The theme `freezes` of random scenarios: freezes and holds, with and without an end, beside the publishes of rollouts. */
+/** Generates the theme `freezes` of random scenarios: freezes and holds, with and without an end, during rollouts. */
 import { drawRecipe, inTurn, someBolt, someMachines } from "../config-events.ts";
 import {
   at,
@@ -14,12 +14,12 @@ function someMachine({ actors, random }: GeneratorContext): string {
   return random.pick([...actors.envoys.keys()].slice(0, 20));
 }
 
-/** A few outlast the run. */
+/** The length of a freeze or hold. One in five lasts an hour, and so outlasts the run. */
 function someSpan({ random }: GeneratorContext): string {
   return random.pick(["2s", "15s", "40s", "90s", "1h"]);
 }
 
-/** Schedules `begin` now, and in 80% of the cases `end` later, before the faults end. */
+/** Schedules `begin` now, and in 80% of the cases `end` later, at the latest when the faults end. */
 function paired(context: GeneratorContext, begin: EventInput, end: EventInput): ReturnType<EventGenerator> {
   const ending = { atMs: momentAfter(context, 1, context.random.pick([2_000, 30_000, 200_000])), event: end };
   return [{ atMs: context.nowMs, event: begin }, ...(context.random.percent(80) ? [ending] : [])];

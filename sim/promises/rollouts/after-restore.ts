@@ -3,7 +3,7 @@
  * gave an unfinished version (R1). So it gives that version to no further machine, and halts the rollout once it has
  * caught up.
  */
-import { isRestoreHalt } from "../../../src/core/protocol/restore.ts";
+import { haltCauseOf } from "../../../src/core/protocol/halt-cause.ts";
 import type { Rewind } from "../history.ts";
 import type { Scene } from "../judge.ts";
 import type { Environment } from "../trouble/environment.ts";
@@ -54,7 +54,10 @@ export function afterRestoreJudge(scene: Scene, environment: Environment): Rollo
       if (rewind === undefined || rewind.isBehind === true || !owesHalt(view, rewind)) return;
       const isServing = server.isServing();
       const isDue = isServing && environment.calm.holdsSince(environment.nowUs, "members") && halts.length < listedMax;
-      if (scene.judges("R1 a restored bolt halts", isDue) && !halts.some(({ report }) => isRestoreHalt(report)))
+      if (
+        scene.judges("R1 a restored bolt halts", isDue) &&
+        !halts.some(({ report }) => haltCauseOf(report) === "restore")
+      )
         scene.fail("R1", server, `was restored, and does not halt ${rollout.name}`);
     },
     onGiven(view, machine) {

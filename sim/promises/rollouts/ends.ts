@@ -8,7 +8,7 @@ import type { MachineHistory, MachineRecord, Delivery } from "./courses.ts";
 import { bakeShare, type Rollout } from "./rollout.ts";
 import type { RolloutJudge, Rollouts, RolloutView } from "./rollouts.ts";
 import { isBefore030 } from "../../world/release-names.ts";
-import { isFirstBootHalt } from "../../../src/core/protocol/rollout-roles.ts";
+import { haltCauseOf } from "../../../src/core/protocol/halt-cause.ts";
 
 export class RolloutEnds implements RolloutJudge {
   readonly #scene: Scene;
@@ -34,7 +34,9 @@ export class RolloutEnds implements RolloutJudge {
     const hasOne = machine.runSeries.some(({ delivery }) => delivery !== undefined && hadOne(delivery));
     if (hasOne || [...machine.deliveries.values()].some(hadOne) || rollout.plan.tolerate.amount > 0) return;
     const hurt = [...halted.halts.values()]
-      .flatMap(({ report }) => (report.why === "failed" && !isFirstBootHalt(report) ? report.hostnames : []))
+      .flatMap(({ report }) =>
+        report.why === "failed" && haltCauseOf(report) !== "first-boot" ? report.hostnames : [],
+      )
       .flatMap((hostname) => this.#machines.named(hostname) ?? [])
       .find((one) => {
         const series = one.runSeries.findLast(({ sinceUs }) => sinceUs < rollout.startedUs);

@@ -4,7 +4,7 @@
  * fails on the base too.
  */
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
-import { isFirstBootHalt } from "../../../src/core/protocol/rollout-roles.ts";
+import { haltCauseOf } from "../../../src/core/protocol/halt-cause.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
@@ -96,8 +96,9 @@ export class FirstBoots implements RolloutJudge {
       this.#scene.fail(promise, server, `${text} ${machine.hostname}, whose first boot on ${rollout.name} fails`);
     const lastingUs = repeatsUs(checkin) + stated.lastingCheckins * checkin;
     const isHalted =
-      brief?.halts.some((halt) => isFirstBootHalt(halt) && halt.hostnames.some((one) => one === machine.hostname)) ===
-      true;
+      brief?.halts.some(
+        (halt) => haltCauseOf(halt) === "first-boot" && halt.hostnames.some((one) => one === machine.hostname),
+      ) === true;
     if (isHalted && ageUs < bakeShare * lastingUs && !machine.hasRefused) fail("halts too soon for", "R3");
     if (isHalted && this.#failsOnBaseToo(boot)) fail("halts for an old failure of", "R3");
     const failingUs = this.#nowUs - (machine.runSeries[0]?.sinceUs ?? Infinity);

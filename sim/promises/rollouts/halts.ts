@@ -14,7 +14,7 @@ import type { Environment } from "../trouble/environment.ts";
 import { showsIn, type MachineHistory, type MachineRecord } from "./courses.ts";
 import { listedMax, type Rollout, type SeenHalt } from "./rollout.ts";
 import type { RolloutJudge, RolloutView } from "./rollouts.ts";
-import { isRestoreHalt } from "../../../src/core/protocol/restore.ts";
+import { haltCauseOf } from "../../../src/core/protocol/halt-cause.ts";
 import type { Suffered } from "../../world/harms.ts";
 
 /** What a bolt has shown of one rollout. */
@@ -165,7 +165,8 @@ export class Halts implements RolloutJudge {
         (bolt === one.name || bolt === one.config.name || !names.includes(bolt)) &&
         (history.hasRewoundSince(0, [one]) || world.hasTwin(one.id)),
     );
-    if (isRestoreHalt(halt.report)) return wasRestored ? undefined : fail("R3", "for a restore, and there was none");
+    if (haltCauseOf(halt.report) === "restore")
+      return wasRestored ? undefined : fail("R3", "for a restore, and there was none");
     if (why === "order")
       return rollout.orders("rollout-halt").length === 0 ? fail("R3", "that nobody ordered") : undefined;
     // A resume has a refusing machine try again instead.

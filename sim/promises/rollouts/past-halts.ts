@@ -16,7 +16,7 @@ import type { Publications } from "../policy/publications.ts";
 import type { MachineHistory, MachineRecord } from "./courses.ts";
 import { listedMax, type Rollout, type SeenHalt } from "./rollout.ts";
 import type { Rollouts } from "./rollouts.ts";
-import { isFirstBootHalt } from "../../../src/core/protocol/rollout-roles.ts";
+import { haltCauseOf } from "../../../src/core/protocol/halt-cause.ts";
 
 /** A bolt counts a machine as offline within so many check-in intervals. */
 const offlineCheckins = 4;
@@ -71,7 +71,7 @@ export class PastHalts implements Judge {
   /** The machines of a halt that surely stands, if they cannot halt the next version. */
   #lostMachines({ to, sentUs }: SentRequest, halted: Rollout, { report, seenUs }: SeenHalt): readonly MachineHistory[] {
     const named = report.hostnames.flatMap((hostname) => this.#machines.named(hostname) ?? []);
-    if (isFirstBootHalt(report) && to.build === thisBuild) return named;
+    if (haltCauseOf(report) === "first-boot" && to.build === thisBuild) return named;
     const { scenario, world } = this.#scene;
     const offlineUs = offlineCheckins * scenario.bolts.checkin;
     const isCalm = world.calm.clearForUs("servers") > offlineUs && !world.calm.had(/^agent-clone$/u);

@@ -1,5 +1,5 @@
 /** What the manual tells an operator to do after a restore (docs/operating/backup.md), for the step `repair`. */
-import { isRestoreHalt } from "../../../src/core/protocol/restore.ts";
+import { haltCauseOf } from "../../../src/core/protocol/halt-cause.ts";
 import type { Simulator } from "./operator.ts";
 import { publishAgain } from "./rollout-steps.ts";
 
@@ -15,7 +15,7 @@ export function repairRestores(simulator: Simulator): void {
       if (status.ahead !== undefined && status.rollout === undefined) publishAgain({ on: name }, null, simulator);
       else simulator.ask(name, undefined, { type: "restore-accept", dryRun: false });
     }
-    if (status.rollout?.halts.some(isRestoreHalt) === true)
+    if (status.rollout?.halts.map(haltCauseOf).includes("restore") === true)
       simulator.ask(name, undefined, { type: "rollout-resume", dryRun: false });
     if ((server.checkInputs().brokenJournals?.length ?? 0) > 0)
       simulator.ask(name, undefined, { type: "journal-verify", bolt: null, sinceMs: Math.ceil(server.wallMs()) });

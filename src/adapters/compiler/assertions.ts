@@ -4,7 +4,7 @@
  * the publish. One that depends on facts travels to the machine and stops its run. The others are not published.
  */
 import { isWantedWith } from "../../core/policy/conditions/selection.ts";
-import { assertionOf } from "../../core/policy/edition.ts";
+import { assertionOf } from "../../core/policy/assertion.ts";
 import { linesGetting } from "../../core/policy/expansion.ts";
 import { fillText, unescapeBraces } from "../../core/policy/fill.ts";
 import type { Crate } from "../../core/policy/policy.ts";

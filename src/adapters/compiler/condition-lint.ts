@@ -12,7 +12,6 @@ import {
 } from "../../core/policy/conditions/grammar.ts";
 import { hasOrder, hasTwoOrders } from "../../core/policy/conditions/ordering.ts";
 import {
-  isSecondEdition,
   testedPath,
   isOfVersions,
   membersOf,
@@ -50,7 +49,7 @@ export function lintWhole(condition: Condition, owner: Conditional): readonly Li
 export function lintTest(test: Test, lookup: Lookup): readonly LintWarning[] {
   const ofKeys = leavesOf(test).flatMap((one) => (one.type === "name" ? lintKey(one.name, one.at, lookup) : []));
   const lintWarnings = [...ofKeys, ...lintSides(test, lookup)];
-  const message = lintWarnings.length > 0 || isSecondEdition(lookup) ? undefined : partialVersionText(test, lookup);
+  const message = lintWarnings.length > 0 || lookup.edition === 2 ? undefined : partialVersionText(test, lookup);
   return message === undefined ? lintWarnings : [{ message, at: test.left.at, isWarning: true }];
 }
 
@@ -59,13 +58,13 @@ export const useEdition = "give the crate `edition: 2`";
 function lintKey(name: string, at: number, lookup: Lookup): LintWarning[] {
   const warn = (message: string): LintWarning[] => [{ message, value: name, at, isWarning: true }];
   const steps = name.split(".");
-  if (steps.length === 1 || lookup(name) !== "") return [];
+  if (steps.length === 1 || lookup.find(name) !== "") return [];
   if (steps.includes("")) return warn("No key follows this dot, so the value is always empty; take the dot out.");
   const owner = steps.slice(0, -1).join(".");
-  const value = lookup(owner) ?? "";
+  const value = lookup.find(owner) ?? "";
   if (steps.at(-1) === "size" && typeof value !== "string" && !Array.isArray(value) && !("size" in value))
     return warn(`This map has no key size, so the value is empty; \`${owner}\` by itself tests whether it has keys.`);
-  if (isSecondEdition(lookup) || value === "" || !propertiesOf(value).some(([key]) => key === steps.at(-1))) return [];
+  if (lookup.edition === 2 || value === "" || !propertiesOf(value).some(([key]) => key === steps.at(-1))) return [];
   return warn(
     `This is always empty in a condition, unlike in a template. Test \`${owner}\` by itself, or ${useEdition}.`,
   );
@@ -121,11 +120,11 @@ function lintSides(test: Test, lookup: Lookup): readonly LintWarning[] {
 function lintPath(test: Test, lookup: Lookup): readonly LintWarning[] {
   const { at } = test.left;
   // A variable that is not known yet may have the beginning of the path, and a fact never has.
-  const standIn: Lookup = (name) => (typeOfFact(name) === "list" ? [] : name.startsWith("envoy.") ? "x" : "/x");
-  const path = testedPath(test, (name) => lookup(name) ?? standIn(name));
+  const standIn: Lookup["find"] = (name) => (typeOfFact(name) === "list" ? [] : name.startsWith("envoy.") ? "x" : "/x");
+  const path = testedPath(test, { ...lookup, find: (name) => lookup.find(name) ?? standIn(name) });
   if (path === undefined) return [{ message: "A path is a text, and this has a list or a map; use `each`.", at }];
   if (path === "" || /^\/(?!(?:.*\/)?\.\.(?:\/|$))[^*\n]+$/u.test(path)) return [];
-  const value = testedPath(test, (name) => lookup(name) ?? `{{ ${name} }}`);
+  const value = testedPath(test, { ...lookup, find: (name) => lookup.find(name) ?? `{{ ${name} }}` });
   return [{ message: "`exists` takes one path below /, written from the / on, without `..` or `*`.", value, at }];
 }
 
@@ -214,14 +213,14 @@ const forms: Readonly<Partial<Record<FactType, string>>> = {
 function lintValue(operand: Operand, text: string, at: number, lookup: Lookup): readonly LintWarning[] {
   if (operand.type !== "name") return [];
   const { name } = operand;
-  const isSecond = isSecondEdition(lookup);
+  const isSecond = lookup.edition === 2;
   // A key of a map may have any value.
   const fact = laterFactVariables.includes(name) ? undefined : factOfVariable(name);
   const [isWrong, truth] = (isSecond && name === "envoy.kernel" ? undefined : neverHad[name]) ?? [];
   const ofForm = fact === undefined || text === "" || isFactText(fact, text) ? undefined : forms[facts[fact].type];
   const why = text !== "" && isWrong?.(text) === true ? truth : ofForm;
   if (why !== undefined) return [{ message: `No machine has this value: ${name} ${why}.`, value: text, at }];
-  const own = lookup(name);
+  const own = lookup.find(name);
   if (typeof own !== "string") return unlikelyValue(name, text, at);
   return isSecond ? [] : lintSwitch(name, own, text, at);
 }

@@ -99,7 +99,7 @@ function unknownOf(test: Test, owner: Conditional): Unknown {
     if (one.type === "list") return one.items.map(keyOf);
     if (one.type === "literal") return [one.text, one.isQuoted];
     const entries = owner.whenValues?.filter((entry) => `${one.name}.`.startsWith(`${entry.split("=", 1).join()}.`));
-    return lookup(one.name) ?? { name: one.name, entries: entries ?? [] };
+    return lookup.find(one.name) ?? { name: one.name, entries: entries ?? [] };
   };
   const [free, ...others] = sides.filter((one) => valueOf(one, lookup) === undefined);
   const type = free?.type === "name" ? typeOfFact(free.name) : undefined;
@@ -110,7 +110,8 @@ function unknownOf(test: Test, owner: Conditional): Unknown {
   return {
     key: JSON.stringify(keyOf(free)),
     values,
-    judge: (value) => truthOfTest(test, (name) => (name === free.name ? value : lookup(name))),
+    judge: (value) =>
+      truthOfTest(test, { ...lookup, find: (name) => (name === free.name ? value : lookup.find(name)) }),
   };
 }
 

@@ -31,7 +31,8 @@ import { loadCrate, type LoadedCrate } from "./check.ts";
 import { meantVariable, unknownFact } from "./habits.ts";
 import { namesOfCondition } from "./entries.ts";
 import { laterFactVariables } from "../../core/policy/facts.ts";
-import { assertionOf, editionEntry, editionName, type Edition } from "../../core/policy/edition.ts";
+import { assertionOf } from "../../core/policy/assertion.ts";
+import { editionEntry, editionName, type Edition } from "../../core/policy/edition.ts";
 import { packValue } from "../../core/policy/variable-value.ts";
 
 /** The files of stacks/ as they were read. */

@@ -25,7 +25,8 @@ import { withComputedList, withListAsEach, writtenPath } from "./lists.ts";
 import { eachItems, formSchema, resourceEntry, resourceOf, writtenKindOf, type WrittenKind } from "./resources.ts";
 import { crateFile, type CrateFile } from "./schema.ts";
 import { isSimple, namesInText, referencesIn } from "./values.ts";
-import { assertionPrefix, type Edition } from "../../core/policy/edition.ts";
+import { assertionPrefix } from "../../core/policy/assertion.ts";
+import type { Edition } from "../../core/policy/edition.ts";
 import { hasLogic, logicOf } from "./logic.ts";
 import { logicComplaint } from "./compute.ts";
 import { TemplateFault } from "../template/template.ts";
@@ -155,7 +156,9 @@ export function hasBraces(value: unknown): boolean {
 function isOpen(entry: Written, edition: Edition): boolean {
   if ("each" in entry) return true;
   const kind = hasBraces(entry) ? writtenKindOf(entry) : undefined;
-  return kind?.fields.some(({ key, form }) => takesVariables(entry, key) && needsValues(form, entry[key], edition)) === true;
+  return (
+    kind?.fields.some(({ key, form }) => takesVariables(entry, key) && needsValues(form, entry[key], edition)) === true
+  );
 }
 
 /**
@@ -183,7 +186,9 @@ function openComplaints({ each, ...entry }: Written, edition: Edition): PathComp
   const awaitsVariables = ({ path: [key = ""] }: PathComplaint): boolean =>
     textsOf(entry[key]).some((text) => referencesIn(text).length > 0 || (edition === 2 && hasLogic(text)));
   const fields =
-    edition === 2 ? Object.keys(entry).filter((key) => takesVariables(entry, key) && !hasBraces(entry["template"])) : [];
+    edition === 2
+      ? Object.keys(entry).filter((key) => takesVariables(entry, key) && !hasBraces(entry["template"]))
+      : [];
   const logicComplaints = fields.flatMap((key) =>
     textsOf(entry[key])
       .filter(hasLogic)
@@ -219,7 +224,9 @@ export function usedNamesOf(entry: Written, { fields }: WrittenKind, edition: Ed
   const filled = fields.filter(
     ({ key }) => key in entry && (takesVariables(entry, key) || (key === "content" && entry["template"] !== true)),
   );
-  const keysNeedingValues = new Set(filled.flatMap(({ key, form }) => (needsValues(form, entry[key], edition) ? key : [])));
+  const keysNeedingValues = new Set(
+    filled.flatMap(({ key, form }) => (needsValues(form, entry[key], edition) ? key : [])),
+  );
   const namesAt = (key: string): string[] => textsOf(entry[key]).flatMap((text) => namesInText(text, edition));
   return {
     all: ["each", ...filled.map(({ key }) => key)].flatMap(namesAt),

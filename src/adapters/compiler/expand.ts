@@ -35,7 +35,8 @@ import {
   type CrateValues,
   type Owner,
 } from "./values.ts";
-import { assertionOf, type Edition } from "../../core/policy/edition.ts";
+import { assertionOf } from "../../core/policy/assertion.ts";
+import type { Edition } from "../../core/policy/edition.ts";
 import { namesInTemplate, namesOfTemplate, usesIn, type Uses } from "./uses.ts";
 import type { StacksSecrets } from "./secrets.ts";
 import { variablesOf } from "./schema.ts";
@@ -306,7 +307,9 @@ class CrateExpansion {
   /** The values by which lines are told apart. For logic, "80" differs from 80. */
   #distinguishing(line: PolicyLine): Variables {
     const isQuoted = (name: string): boolean =>
-      this.#written.edition === 2 && this.#needingValue.has(name) && this.#shared.notations.of(line, name).notation === "1";
+      this.#written.edition === 2 &&
+      this.#needingValue.has(name) &&
+      this.#shared.notations.of(line, name).notation === "1";
     return line.variables
       .filter(([name]) => this.#reaching.has(name))
       .map(([name, value]) => [name, isQuoted(name) ? `${value}\u0000` : value]);
@@ -326,7 +329,11 @@ class CrateExpansion {
     const computed = [...reached].filter((name) =>
       [this.#usesOfCrate, this.#usesOfLines].some((uses) => uses.get(name)?.isComputed),
     );
-    const valuesNeeded = this.#reach([...computed, ...usedNames.neededByValue, ...others.flatMap(({ neededByValue }) => neededByValue)]);
+    const valuesNeeded = this.#reach([
+      ...computed,
+      ...usedNames.neededByValue,
+      ...others.flatMap(({ neededByValue }) => neededByValue),
+    ]);
     for (const name of valuesNeeded) reached.add(name);
     const { crate, problemAt } = this.#loaded;
     const entry: Varying = {

@@ -16,7 +16,7 @@ import { secretsFolder, sharedFolderOf } from "../../core/policy/validity.ts";
 import { atMostBytes } from "../../core/policy/kinds/value.ts";
 import { resourceLimits } from "../../core/policy/resource-limits.ts";
 import { filteredName, originOfSecret } from "../../core/policy/crate-notes.ts";
-import { assertionOf } from "../../core/policy/edition.ts";
+import { assertionOf } from "../../core/policy/assertion.ts";
 
 /** What can define variables and secrets: a crate, or a line (an entry of envoys.vgo). */
 interface Owner {

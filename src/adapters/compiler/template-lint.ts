@@ -37,7 +37,7 @@ function lintTest(test: Test, variables: () => Variables): string | undefined {
   )
     return `A template compares these as numbers, so 8.10 is below 8.9, and \`when\` as versions. For versions, ${useEdition}.`;
   if (test.type !== "==" || text === undefined || !isSameSwitch(text, text))
-    return partialVersionText(test, () => undefined);
+    return partialVersionText(test, { edition: 1, find: () => undefined });
   // The name may be that of a loop, so its last key is looked for in every list and map.
   const ofKey = new RegExp(`(?<="${name.split(".").at(-1) ?? ""}":")\\w+(?=")`, "gu");
   const other = variables()

@@ -6,9 +6,11 @@
 import { hostOf, proxyFor, type Settings } from "./proxy-settings.ts";
 
 type Route = "proxy" | "direct";
-type Attempt<Made, Failure> = { readonly connected: Made } | { readonly failure: Failure };
+type Attempt<Connection, Failure> = { readonly connected: Connection } | { readonly failure: Failure };
 /** Each must close its connection when `lost` aborts, which never happens to the one that is used. */
-type Routes<Made, Failure> = Readonly<Record<Route, (lost: AbortSignal) => Promise<Attempt<Made, Failure>>>>;
+type Routes<Connection, Failure> = Readonly<
+  Record<Route, (lost: AbortSignal) => Promise<Attempt<Connection, Failure>>>
+>;
 
 const headStartMs = 1_000;
 /** The route that last led to a server goes first, so that a process waits for a silent proxy only once. */
@@ -26,11 +28,11 @@ function isLoopback(url: string): boolean {
 }
 
 /** The first connection that a route makes, or the failures of both. `timeoutMs` is the time that the routes have. */
-export async function byEitherRoute<Made, Failure>(
+export async function byEitherRoute<Connection, Failure>(
   { host }: URL,
   timeoutMs: number,
-  routes: Routes<Made, Failure>,
-): Promise<Attempt<Made, Record<Route, Failure>>> {
+  routes: Routes<Connection, Failure>,
+): Promise<Attempt<Connection, Record<Route, Failure>>> {
   const first = lastRoutes.get(host) ?? "proxy";
   const lost = { proxy: new AbortController(), direct: new AbortController() };
   const failures: Partial<Record<Route, Failure>> = {};
@@ -38,7 +40,7 @@ export async function byEitherRoute<Made, Failure>(
   let timer: NodeJS.Timeout | undefined;
   try {
     return await new Promise((resolve, reject) => {
-      const end = (route: Route, attempt: Attempt<Made, Failure>): void => {
+      const end = (route: Route, attempt: Attempt<Connection, Failure>): void => {
         if (lost[route].signal.aborted) return;
         if ("connected" in attempt) {
           lastRoutes.set(host, route);
@@ -63,8 +65,8 @@ export async function byEitherRoute<Made, Failure>(
   }
 }
 
-export function attemptOf<Made>(making: Promise<Made>): Promise<Attempt<Made, Error>> {
-  return making.then(
+export function attemptOf<Connection>(connecting: Promise<Connection>): Promise<Attempt<Connection, Error>> {
+  return connecting.then(
     (connected) => ({ connected }),
     (failure: Error) => ({ failure }),
   );

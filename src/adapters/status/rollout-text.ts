@@ -3,10 +3,9 @@ import { wallText } from "../../core/kernel/time.ts";
 import { percentText, spanText } from "../../core/policy/plan-review.ts";
 import { countText, namesText } from "../wording/amount-text.ts";
 import type { HaltJson, RolloutBriefJson, RolloutJson, RolloutPreviewJson, WaveJson } from "./rollout-json.ts";
-import { isRestoreHalt } from "../../core/protocol/restore.ts";
+import { haltCauseOf } from "../../core/protocol/halt-cause.ts";
 import { missingReasons, type MissingReason } from "../../core/protocol/rollouts.ts";
 import { versionText } from "../wording/publish-text.ts";
-import { isSignOffHalt } from "../../core/protocol/rollout-roles.ts";
 
 export function isUnderWay({ state }: RolloutBriefJson): boolean {
   return state === "running" || state === "halted";
@@ -97,7 +96,7 @@ export function waveStateText(wave: WaveJson, number: number, { halts }: Rollout
 /** Several halts may name one machine, and each names only its first ones. */
 function causersText(halts: readonly HaltJson[]): string {
   const [first, ...others] = new Set(halts.flatMap(({ hostnames }) => hostnames));
-  if (first === undefined) return halts.some(isRestoreHalt) ? "a restored server" : "an operator";
+  if (first === undefined) return halts.map(haltCauseOf).includes("restore") ? "a restored server" : "an operator";
   return others.length > 0 || halts.some(({ machines }) => machines > 1) ? `${first} and others` : first;
 }
 
@@ -110,9 +109,10 @@ const troubleTexts: Readonly<Record<Exclude<HaltJson["why"], "order">, string>> 
 
 /** `web7 and 1 more failed`. It quotes nothing that a machine said, so every role may read it. */
 export function haltText({ why, bolt, hostnames, machines, detail }: HaltJson): string {
-  if (isRestoreHalt({ why, detail })) return `the restored server ${bolt} halted it`;
+  const cause = haltCauseOf({ why, detail });
+  if (cause === "restore") return `the restored server ${bolt} halted it`;
   if (why === "order") return `an operator halted it on server ${bolt}`;
-  const what = isSignOffHalt({ why, detail }) ? "signed off" : troubleTexts[why];
+  const what = cause === "sign-off" ? "signed off" : troubleTexts[why];
   return `${hostnames[0] ?? "a machine"}${machines > 1 ? ` and ${machines - 1} more` : ""} ${what}`;
 }
 
@@ -347,7 +347,7 @@ export function nextStepOf(rollout: RolloutBriefJson): string | null {
   if (rollout.state !== "halted") return null;
   const steps = [wayBackOf(rollout) ?? [], "publish a fix with --staged"].flat();
   const wait =
-    isHaltedForSilence(rollout) && !rollout.halts.some(isSignOffHalt)
+    isHaltedForSilence(rollout) && !rollout.halts.map(haltCauseOf).includes("sign-off")
       ? "wait, because this halt ends by itself once the silent machines are back and healthy. If they stay silent, "
       : "";
   return `${wait}${steps.join(" or ")}. To continue anyway, run vigocli rollout resume`;

@@ -6,7 +6,6 @@ import { evalToken, toValue, toValueSync, TypeGuards, type Context, type Express
 import type { Operand, Ordering } from "../../core/policy/conditions/grammar.ts";
 import { hasOrder, hasTwoOrders } from "../../core/policy/conditions/ordering.ts";
 import { isOfVersions, truthOfTest, typeOfFact } from "../../core/policy/conditions/truth.ts";
-import { editionQuestion } from "../../core/policy/edition.ts";
 import { compareExactly, requireSize, type Apply } from "./template-exact.ts";
 import { isScalar, isTrue, type Comparison } from "./template-values.ts";
 
@@ -56,7 +55,7 @@ function decide(
   texts: readonly [string, string],
   tokens: readonly (Token | undefined)[],
 ): boolean {
-  const values = new Map([[editionQuestion, "2"]]);
+  const values = new Map<string, string>();
   const operandAt = (at: 0 | 1): Operand => {
     const name = tokens[at]?.getText().trim() ?? "";
     const text = texts[at];
@@ -71,7 +70,7 @@ function decide(
   const test = { type, left: operandAt(0), right: operandAt(1) };
   if (type !== "==" && !isOfVersions(test) && hasTwoOrders(...texts))
     throw new Error("these values have one order as numbers and another as versions; put a version in quotes");
-  return truthOfTest(test, (name) => values.get(name)) === true;
+  return truthOfTest(test, { edition: 2, find: (name) => values.get(name) }) === true;
 }
 
 type Evaluate = (ctx: Context, isLenient: boolean) => unknown;

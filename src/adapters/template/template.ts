@@ -19,7 +19,7 @@ import { ExactContext } from "./template-exact.ts";
 import { isScalar, printable, VariableContext } from "./template-values.ts";
 import { isWatched, runFor } from "./timeout.ts";
 import { standInsOf, type StandIns } from "./template-tests.ts";
-import { editionName } from "../../core/policy/edition.ts";
+import { editionOfTemplate } from "../../core/policy/edition.ts";
 import { resourceLimits } from "../../core/policy/resource-limits.ts";
 
 /** In a template; both count from 1. */
@@ -153,7 +153,7 @@ class FieldContext extends ExactContext {
 
 /** How a published template is rendered, by the names and notations of its variables. */
 export function renderingOf(names: readonly string[], notations: readonly string[] | undefined): Rendering {
-  if (names.includes(editionName)) return "second";
+  if (editionOfTemplate(names) === 2) return "second";
   return notations === undefined ? "first" : "exact";
 }
 

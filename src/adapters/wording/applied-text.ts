@@ -3,7 +3,7 @@ import type { PolicyState, PolicyStateCounts } from "../../core/fleet-model/poli
 import { isFailing, type EnvoyStatus } from "../../core/fleet-model/run.ts";
 import { countText, namesText } from "./amount-text.ts";
 import type { UnableMachines } from "../../core/protocol/policy.ts";
-import { assertionNeeds } from "../../core/policy/edition.ts";
+import { assertionNeeds } from "../../core/policy/assertion.ts";
 
 /** A machine's state; null for `applied`, which needs no remark. */
 const policyRemarks: Readonly<Record<PolicyState, string | null>> = {

@@ -6,7 +6,7 @@ import { runLimits } from "./run.ts";
 import { memoized } from "../kernel/collections.ts";
 import { utf8Length } from "../kernel/utf8.ts";
 import { isWanted, type Known } from "../policy/conditions/selection.ts";
-import { assertionOf, stoppedText } from "../policy/edition.ts";
+import { assertionOf, stoppedText } from "../policy/assertion.ts";
 import { resourcesFor } from "../policy/expansion.ts";
 import { fillText, unescapeBraces } from "../policy/fill.ts";
 import { cratesOf, fillResource, type LivePolicy } from "../policy/live.ts";

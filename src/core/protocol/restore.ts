@@ -17,10 +17,3 @@ export interface RestoreAccepted {
   readonly type: "restore-accepted";
   readonly dryRun: boolean;
 }
-
-/** The reason in the halt that a restored bolt writes. Earlier releases read that halt as an operator's. */
-export const restoreHaltReason = "after a restore, it cannot tell which machines it had given this version";
-
-export function isRestoreHalt({ why, detail }: { readonly why: string; readonly detail: string }): boolean {
-  return why === "order" && detail === restoreHaltReason;
-}

@@ -48,20 +48,3 @@ export interface RolesOutcome {
   /** The first roles in which the version has set up no new machine. */
   readonly withoutFirstBoot?: readonly string[];
 }
-
-/** The kinds of halt are fixed, so these two are told by their detail. The failure follows the first. */
-export const firstBootDetail = "at its first boot, ";
-export const signedOffDetail = "too few other machines of the role have baked to clear the version";
-
-interface Halted {
-  readonly why: string;
-  readonly detail: string;
-}
-
-export function isFirstBootHalt({ why, detail }: Halted): boolean {
-  return why === "failed" && detail.startsWith(firstBootDetail);
-}
-
-export function isSignOffHalt({ why, detail }: Halted): boolean {
-  return why === "silent" && detail === signedOffDetail;
-}

@@ -27,7 +27,7 @@ import type { RequestTools, ServerParts, Warned } from "./server-parts.ts";
 import type { BoltVerb, ServerVerb, Verb } from "./verb.ts";
 import { onlyNamed, unfilteredJson, verbs, type AnswerJson, type VerbAnswer, type VerbName } from "./verbs.ts";
 import { lastingAccessRefusal } from "./sign-in/refusals.ts";
-import { isSignOffHalt } from "../../core/protocol/rollout-roles.ts";
+import { haltCauseOf } from "../../core/protocol/halt-cause.ts";
 
 export interface Answerer extends ServerParts {
   readonly makers: Makers;
@@ -194,7 +194,9 @@ function visibleTo(role: Role, answer: AnswerJson): AnswerJson {
   const unquoted = <Rollout extends RolloutBriefJson>(rollout: Rollout): Rollout => ({
     ...rollout,
     halts: rollout.halts.map((halt) =>
-      halt.why === "order" || halt.detail === "" || isSignOffHalt(halt) ? halt : { ...halt, detail: hidden },
+      halt.why === "order" || halt.detail === "" || haltCauseOf(halt) === "sign-off"
+        ? halt
+        : { ...halt, detail: hidden },
     ),
   });
   if (answer.answer === "rollout") return { ...answer, rollout: answer.rollout && unquoted(answer.rollout) };

@@ -6,7 +6,7 @@ import { Refused } from "../../adapters/os/refused.ts";
 import { foldersFirst } from "./resources/files/folder-order.ts";
 import { conditionOf, isWanted, selectResources } from "../../core/policy/conditions/selection.ts";
 import { openDeclarations, turnsOf } from "./path-conditions.ts";
-import { assertionOf, stoppedText } from "../../core/policy/edition.ts";
+import { assertionOf, stoppedText } from "../../core/policy/assertion.ts";
 import { hidePrivateKeys } from "../../core/policy/private-keys.ts";
 
 /** The last result for each catalog, which stays right until a fact changes. */

@@ -24,7 +24,8 @@ export interface ReadStacks {
   readonly secrets: { readonly names: ReadonlySet<string> };
 }
 
-const liquidTag = /\{%-?\s*(?:if|unless|case|for|assign|capture|set|include|raw|comment|#)\s(?:[^%]|%(?!\})){0,500}%\}/u;
+const liquidTag =
+  /\{%-?\s*(?:if|unless|case|for|assign|capture|set|include|raw|comment|#)\s(?:[^%]|%(?!\})){0,500}%\}/u;
 const logicInValueMessage =
   "This logic stays as text, with its braces, and counts as true. Give the crate that reads it `edition: 2` to have " +
   "it worked out; there {% raw %} keeps a text, and {{{{ stands for two braces anywhere.";
@@ -47,7 +48,9 @@ export function logicWarnings({ lines, crates, unexpanded, made, secrets }: Read
     );
   const lineWarnings = lines.flatMap(({ line, problemAt, at }) =>
     pathsToLogic(line.variables)
-      .filter(([, name]) => line.crates.some((one) => isFirstEdition(one) && crates.get(one)?.variableNames.has(String(name))))
+      .filter(([, name]) =>
+        line.crates.some((one) => isFirstEdition(one) && crates.get(one)?.variableNames.has(String(name))),
+      )
       .map((path) => problemAt([at, ...path], { message: logicInValueMessage })),
   );
   const crateWarnings = [...unexpanded].flatMap(([name, { entries, problemAt }]) => {
@@ -61,7 +64,9 @@ export function logicWarnings({ lines, crates, unexpanded, made, secrets }: Read
       ...pathsToLogic(loaded.crate.variables).map((path) => loaded.problemAt(path, { message: logicInValueMessage })),
       ...entries.flatMap((entry, at) =>
         pathsToTags(entry).map((path) =>
-          problemAt(["resources", at, ...path], { message: path[0] === "content" ? tagInFileMessage : tagInFieldMessage }),
+          problemAt(["resources", at, ...path], {
+            message: path[0] === "content" ? tagInFileMessage : tagInFieldMessage,
+          }),
         ),
       ),
     ];
@@ -73,7 +78,8 @@ export function logicWarnings({ lines, crates, unexpanded, made, secrets }: Read
 function pathsToTags(entry: Written): Path[] {
   return Object.entries(entry).flatMap(([key, value]) => {
     const isText = key === "content" || key === "line";
-    if (!takesVariables(entry, key) || (isText && (entry["template"] === false || entry["ensure"] === "absent"))) return [];
+    if (!takesVariables(entry, key) || (isText && (entry["template"] === false || entry["ensure"] === "absent")))
+      return [];
     return pathsTo(value, [key], (text) => liquidTag.test(text) || (isText && jinjaComment.test(text)));
   });
 }
@@ -96,7 +102,9 @@ function sourceWarnings(loaded: LoadedCrate, files: StacksFiles, entryAt: (at: n
     // Grafana writes its labels without blanks, as in {{instance}}.
     const variableStart = source.path.endsWith(".json") ? /\{\{-? +([a-z][\w.]*)/gu : /\{\{-? *([a-z][\w.]*)/gu;
     const hasTemplateSuffix = /\.(?:j2|liquid)$/u.test(source.path);
-    const found = [...text.matchAll(variableStart)].find(([, name = ""]) => hasTemplateSuffix || beginningsOf(name).some(isKnown));
+    const found = [...text.matchAll(variableStart)].find(
+      ([, name = ""]) => hasTemplateSuffix || beginningsOf(name).some(isKnown),
+    );
     if (found === undefined) return [];
     return warn(
       `${source.path}:${text.slice(0, found.index).split("\n").length} has the variable ${found[1] ?? ""}, which is ` +

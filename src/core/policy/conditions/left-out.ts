@@ -4,7 +4,8 @@
  * machines, so they are not named. A catalog does not mark its cases, and its bytes must stay (SK-2). So only the compiler
  * is sure of them, and bolts and agents go by their spelling.
  */
-import { assertionOf, editionEntry } from "../edition.ts";
+import { assertionOf } from "../assertion.ts";
+import { editionOfCondition } from "../edition.ts";
 import { fillText, unescapeBraces } from "../fill.ts";
 import { resourceId, type Resource } from "../resource.ts";
 import { conditionText, isWanted, type Exists, type Known } from "./selection.ts";
@@ -21,8 +22,8 @@ const caseTest = `(?:not )?${operand}(?: (?:==|[<>]=?|in) ${operand})?`;
 const caseForm = new RegExp(String.raw`^(?:\((.*)\) and )?(${caseTest}(?: and ${caseTest})*)$`, "su");
 
 /** The parts of a condition that is spelled like that of a case. */
-function partsOf({ when = "", whenValues }: Resource): { own: string | undefined; tests: string } | undefined {
-  const [, own, tests] = (whenValues?.includes(editionEntry) === true ? caseForm.exec(when) : null) ?? [];
+function partsOf(resource: Resource): { own: string | undefined; tests: string } | undefined {
+  const [, own, tests] = (editionOfCondition(resource) === 2 ? caseForm.exec(resource.when ?? "") : null) ?? [];
   return tests === undefined ? undefined : { own, tests };
 }
 

@@ -12,7 +12,7 @@ import { typedValue, plainValue, type VariableValue } from "../variable-value.ts
 import { ConditionFault, parseCondition, usesIn } from "./grammar.ts";
 import { testedPath, truthOf, truthOfTest, typeOfFact, type Lookup, type Truth } from "./truth.ts";
 import { hidePrivateKeys } from "../private-keys.ts";
-import { editionEntry, editionQuestion } from "../edition.ts";
+import { editionOfCondition } from "../edition.ts";
 
 /** The fields of a resource that make its condition. */
 export type Conditional = Pick<Resource, "when" | "whenValues">;
@@ -99,7 +99,7 @@ export function conditionText(resource: Resource, known: Known = nothingKnown): 
   const lookup = lookupIn(resource, known);
   const names = condition instanceof ConditionFault ? [] : usesIn(condition).map(({ name }) => name);
   const values = [...new Set(names)].flatMap((name) => {
-    const value = lookup(name);
+    const value = lookup.find(name);
     if (value === undefined) return [];
     const text = typeof value === "string" && /^[\w.+~-]+$/u.test(value) ? value : JSON.stringify(value);
     return `${name} is ${text.length > shownCharacters ? "a long value" : hidePrivateKeys(text)}`;
@@ -111,10 +111,10 @@ export function conditionText(resource: Resource, known: Known = nothingKnown): 
  * The values of the names in a resource's condition. A name is a fact, or an entry of `whenValues` that keys may follow,
  * as in `db.port`. A key that is missing has the empty value.
  */
-export function lookupIn({ whenValues = [] }: Conditional, known: Known = nothingKnown): Lookup {
-  const isSecond = whenValues.includes(editionEntry);
-  return (name) => {
-    if (name === editionQuestion) return isSecond ? "2" : "1";
+export function lookupIn(conditional: Conditional, known: Known = nothingKnown): Lookup {
+  const { whenValues = [] } = conditional;
+  const edition = editionOfCondition(conditional);
+  const find: Lookup["find"] = (name) => {
     const steps = name.split(".");
     for (let length = steps.length; length > 0; length--) {
       const start = `${steps.slice(0, length).join(".")}=`;
@@ -123,11 +123,12 @@ export function lookupIn({ whenValues = [] }: Conditional, known: Known = nothin
       const text = fillText(entry.slice(start.length), known);
       return namesIn(text).length > 0
         ? undefined
-        : valueAt(plainValue(unescapeBraces(text)), steps.slice(length), isSecond);
+        : valueAt(plainValue(unescapeBraces(text)), steps.slice(length), edition === 2);
     }
     const text = name.startsWith("envoy.") ? known(name) : undefined;
     return text !== undefined && typeOfFact(name) === "list" ? text.split(" ").filter((one) => one !== "") : text;
   };
+  return { edition, find };
 }
 
 /** What these steps of a name lead to; the empty value if a key is missing. A key may have dots, and the longest counts. */

@@ -7,12 +7,16 @@ import { compareUpTo, factOfVariable, facts, type FactType } from "../facts.ts";
 import { isSameSwitch, isTrueText, type VariableValue } from "../variable-value.ts";
 import type { Condition, Operand, Test } from "./grammar.ts";
 import { numberOrder, versionOrder } from "./ordering.ts";
-import { editionQuestion } from "../edition.ts";
+import type { Edition } from "../edition.ts";
 
 export type Truth = boolean | undefined;
 
-/** The value of a name; undefined if it is not known here. */
-export type Lookup = (name: string) => VariableValue | undefined;
+/** What the tests of one condition are decided by. */
+export interface Lookup {
+  readonly edition: Edition;
+  /** The value of a name; undefined if it is not known here. */
+  readonly find: (name: string) => VariableValue | undefined;
+}
 
 export function truthOf(condition: Condition, ofTest: (test: Test) => Truth): Truth {
   if (condition.type === "not") {
@@ -38,7 +42,7 @@ export function truthOfTest(test: Test, lookup: Lookup): Truth {
   if (test.type === "truth") return typeof left === "string" ? isTrueText(left) : Object.keys(left).length > 0;
   const right = valueOf(test.right, lookup);
   if (right === undefined) return undefined;
-  const isSecond = isSecondEdition(lookup);
+  const isSecond = lookup.edition === 2;
   const equals = (other: VariableValue): boolean =>
     isEqual(left, other) ||
     (isSecond &&
@@ -59,7 +63,7 @@ export function testedPath({ left }: Test, lookup: Lookup): string | undefined {
 }
 
 export function valueOf(operand: Operand, lookup: Lookup): VariableValue | undefined {
-  if (operand.type === "name") return lookup(operand.name);
+  if (operand.type === "name") return lookup.find(operand.name);
   if (operand.type === "literal") return operand.text;
   const items = operand.items.map((item) => valueOf(item, lookup));
   return items.every((item) => item !== undefined) ? items : undefined;
@@ -82,10 +86,6 @@ export function isOfVersions(test: Test): boolean {
   const isVersion = (one: Operand): boolean =>
     one.type === "name" ? typeOfFact(one.name) === "version" : one.type === "literal" && one.isQuoted;
   return isVersion(test.left) || ("right" in test && isVersion(test.right));
-}
-
-export function isSecondEdition(lookup: Lookup): boolean {
-  return lookup(editionQuestion) === "2";
 }
 
 /** A fact that is a version counts only as far as the other side goes, as in a filter. Null without such a fact. */

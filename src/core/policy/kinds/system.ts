@@ -57,7 +57,7 @@ const command = kind("command", {
       about: "Variables of the environment, for the command and its guards: the place for secrets.",
     }),
     user: optional(account, { ...asUser, number: 2, level: 5 }),
-    /** It is an assertion (edition.ts): a machine that meets its condition applies nothing. */
+    /** It is an assertion (../assertion.ts): a machine that meets its condition applies nothing. */
     stopsRun: computed(onlyTrue, { number: 20, level: 6, key: "assert" }),
     ...common,
     secrets,

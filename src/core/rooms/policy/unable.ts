@@ -20,7 +20,7 @@ import type { Policy, PolicyLine } from "../../policy/policy.ts";
 import { kindOf, resourceId, type Resource } from "../../policy/resource.ts";
 import type { UnableMachines } from "../../protocol/policy.ts";
 import type { World } from "../context.ts";
-import { assertionNeeds, assertionOf, assertionsLevel } from "../../policy/edition.ts";
+import { assertionNeeds, assertionOf, assertionsLevel } from "../../policy/assertion.ts";
 import { fillText, unescapeBraces } from "../../policy/fill.ts";
 import { hidePrivateKeys } from "../../policy/private-keys.ts";
 import { invariant } from "../../kernel/assert.ts";

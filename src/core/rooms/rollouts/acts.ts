@@ -10,9 +10,8 @@ import { rolloutRowLimits, type Act, type HaltedMachine } from "../../roster/rol
 import type { CallId, World } from "../context.ts";
 import { madeUpId, ordersIn, unrepeatedLapse } from "../rollout-acts.ts";
 import { whyNoWrites } from "../storage.ts";
-import { isRestoreHalt, restoreHaltReason } from "../../protocol/restore.ts";
 import { keepOf } from "../../protocol/kept-versions.ts";
-import { firstBootDetail, signedOffDetail } from "../../protocol/rollout-roles.ts";
+import { firstBootDetail, restoreDetail, signedOffDetail } from "../../protocol/halt-cause.ts";
 import { actsWrite } from "./disk.ts";
 import { isTrialBoot } from "./first-boots.ts";
 import { awaitedBolts, heededBolts, isReporting, openWaves, progressOf, wavesOverTolerance } from "./gate.ts";
@@ -93,8 +92,8 @@ function hasRested({ room, world }: Scene): boolean {
 function haltForRestore(scene: Scene, ctx: RolloutsContext): Act | null {
   const { rollout, orders, world } = scene;
   if (!world.restore.owesHalt(rollout.key)) return null;
-  if (!orders.halts.some(({ author, act }) => isRestoreHalt(act) && (author ?? world.self) === world.self))
-    return { type: "halt", why: "order", wave: presentWave(scene), machines: [], detail: restoreHaltReason };
+  if (!orders.halts.some(({ author, cause }) => cause === "restore" && (author ?? world.self) === world.self))
+    return { type: "halt", why: "order", wave: presentWave(scene), machines: [], detail: restoreDetail };
   cover("a restored bolt halted a rollout");
   ctx.emit({ type: "restore-halted", rollout: rollout.key });
   return null;

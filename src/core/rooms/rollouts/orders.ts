@@ -1,6 +1,5 @@
 /** Takes the orders of operators to halt, to resume, and to go on without a bolt. Any bolt does, also one that is cut off. */
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
-import { isRestoreHalt } from "../../protocol/restore.ts";
 import { noRollout, type RolloutRequest } from "../../protocol/rollouts.ts";
 import { findBolt } from "../../roster/names.ts";
 import { rolloutRowLimits, type Act } from "../../roster/rollout-rows.ts";
@@ -53,7 +52,7 @@ function actsFor(scene: Scene, order: Order): Outcome<readonly Act[]> {
   switch (order.type) {
     case "rollout-halt": {
       // A halt for silence may lapse, and one for a restore lacks the operator's reason. An order is written beside both.
-      if (orders.halts.some(({ act }) => act.why === "order" && !isRestoreHalt(act))) return done([]);
+      if (orders.halts.some(({ cause }) => cause === "order")) return done([]);
       return done([
         { type: "halt", why: "order", wave: presentWave(scene), machines: [], detail: quotable(order.reason) },
       ]);

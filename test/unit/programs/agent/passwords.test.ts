@@ -1,61 +1,91 @@
-/** Locks and ageing of passwords, for one user and for all of a sort, with the real tools on a copy of /etc. */
+/** Tests the locking and expiry of passwords by `user` and `users`, with the real tools on a copy of /etc. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { accountsMachine } from "../../../support/accounts-machine.ts";
+import { accountsMachine, type AccountsMachine } from "../../../support/accounts-machine.ts";
 import { a } from "../../../support/apply-catalog.ts";
 
 const isRoot = process.geteuid?.() === 0;
-const shadow = "grep ^vt- /etc/shadow | cut -d: -f1,2,4,5 | paste -sd' '";
 
-test.skipIf(!isRoot)("only a password that works ages, and none is unlocked into an empty one", async () => {
+/** The password and its minimum and maximum age in days, as /etc/shadow has them, for each user of these tests. */
+function passwordsOn(machine: AccountsMachine): Record<string, Record<string, string | undefined>> {
+  const lines = machine.sh("grep ^vt- /etc/shadow").split("\n");
+  return Object.fromEntries(
+    lines.map((line) => {
+      const [name = "", password, , minDays, maxDays] = line.split(":");
+      return [name, { password, minDays, maxDays }];
+    }),
+  );
+}
+
+test.skipIf(!isRoot)("expiry applies only to usable passwords, and unlocking never leaves an empty one", async () => {
   const machine = await accountsMachine();
-  machine.sh("useradd -p hash vt-a; useradd -p '!hash' vt-b; useradd -p '!' vt-c; useradd -p '' vt-d");
-  const days = { passwordLocked: false, passwordMinDays: 1, passwordMaxDays: 90 };
+  machine.sh(`useradd -p hash vt-usable; useradd -p '!hash' vt-locked
+    useradd -p '!' vt-locked-empty; useradd -p '' vt-empty`);
+  const unlocked = { passwordLocked: false, passwordMinDays: 1, passwordMaxDays: 90 };
   const all = [
-    ...["vt-a", "vt-b", "vt-c"].map((name) => a("user", { name, ...days })),
-    a("user", { name: "vt-d", passwordLocked: true }),
-    a("user", { name: "vt-e", home: machine.home, ...days }),
+    ...["vt-usable", "vt-locked", "vt-locked-empty"].map((name) => a("user", { name, ...unlocked })),
+    a("user", { name: "vt-empty", passwordLocked: true }),
+    a("user", { name: "vt-new", home: machine.home, ...unlocked }),
   ];
   expect(await machine.run(...all)).toEqual(["changed", "changed", "ok", "changed", "changed"]);
-  expect(machine.sh(shadow)).toMatch(/^vt-a:hash:1:90 vt-b:hash:1:90 vt-c:!:0:99999 vt-d:!:0:99999 vt-e:[!*]:0:$/u);
+  expect(passwordsOn(machine)).toEqual({
+    "vt-usable": { password: "hash", minDays: "1", maxDays: "90" },
+    "vt-locked": { password: "hash", minDays: "1", maxDays: "90" },
+    "vt-locked-empty": { password: "!", minDays: "0", maxDays: "99999" },
+    "vt-empty": { password: "!", minDays: "0", maxDays: "99999" },
+    "vt-new": { password: expect.stringMatching(/^[!*]$/u) as string, minDays: "0", maxDays: "" },
+  });
   expect(await machine.run(...all)).toEqual(all.map(() => "ok"));
 });
 
-test.skipIf(!isRoot)("all users of a sort get a rule, but root, the exceptions and what a `user` says", async () => {
+test.skipIf(!isRoot)("a `users` rule spares root, its exceptions, and the fields that a `user` sets", async () => {
   const machine = await accountsMachine();
-  machine.sh(`for name in a b c; do useradd -r -s /bin/sh -p hash vt-$name; done
-    for name in d e; do useradd -s /bin/sh -p hash vt-$name; done; usermod -p hash root`);
+  machine.sh(`for name in system excepted own-shell; do useradd -r -s /bin/sh -p hash vt-$name; done
+    for name in regular own-age; do useradd -s /bin/sh -p hash vt-$name; done; usermod -p hash root`);
   const root = machine.sh("grep -h ^root: /etc/passwd /etc/shadow");
   const all = [
-    a("users", { name: "system", except: ["vt-b"], shell: "/bin/false", passwordLocked: true }),
+    a("users", { name: "system", except: ["vt-excepted"], shell: "/bin/false", passwordLocked: true }),
     a("users", { name: "regular", passwordMaxDays: 60 }),
-    a("user", { name: "vt-c", shell: "/bin/sh" }),
-    a("user", { name: "vt-e", passwordMaxDays: 99_999 }),
+    a("user", { name: "vt-own-shell", shell: "/bin/sh" }),
+    a("user", { name: "vt-own-age", passwordMaxDays: 99_999 }),
   ];
   expect(await machine.run(...all)).toEqual(["changed", "changed", "ok", "ok"]);
-  expect(machine.sh(shadow)).toBe("vt-a:!hash:: vt-b:hash:: vt-c:!hash:: vt-d:hash:0:60 vt-e:hash:0:99999");
-  expect(machine.sh("grep ^vt- /etc/passwd | cut -d/ -f5 | paste -sd' '")).toBe("false sh sh sh sh");
+  expect(passwordsOn(machine)).toEqual({
+    "vt-system": { password: "!hash", minDays: "", maxDays: "" },
+    "vt-excepted": { password: "hash", minDays: "", maxDays: "" },
+    "vt-own-shell": { password: "!hash", minDays: "", maxDays: "" },
+    "vt-regular": { password: "hash", minDays: "0", maxDays: "60" },
+    "vt-own-age": { password: "hash", minDays: "0", maxDays: "99999" },
+  });
+  expect(machine.sh("grep ^vt- /etc/passwd | cut -d: -f1,7").split("\n")).toEqual([
+    "vt-system:/bin/false",
+    ...["vt-excepted", "vt-own-shell", "vt-regular", "vt-own-age"].map((name) => `${name}:/bin/sh`),
+  ]);
   expect(machine.sh("grep -h ^root: /etc/passwd /etc/shadow")).toBe(root);
   expect(await machine.run(...all)).toEqual(all.map(() => "ok"));
 });
 
 test.skipIf(!isRoot)("a password stops ageing when it is locked, unless it has expired", async () => {
   const machine = await accountsMachine();
-  machine.sh("for name in a b; do useradd -p hash -K PASS_MAX_DAYS=90 vt-$name; done; chage -d 100 vt-b");
-  await machine.run(...["vt-a", "vt-b"].map((name) => a("user", { name, passwordLocked: true })));
-  expect(machine.sh(shadow)).toBe("vt-a:!hash:0: vt-b:!hash:0:90");
+  machine.sh(`for name in valid expired; do useradd -p hash -K PASS_MAX_DAYS=90 vt-$name; done
+    chage -d 100 vt-expired`);
+  await machine.run(...["vt-valid", "vt-expired"].map((name) => a("user", { name, passwordLocked: true })));
+  expect(passwordsOn(machine)).toEqual({
+    "vt-valid": { password: "!hash", minDays: "0", maxDays: "" },
+    "vt-expired": { password: "!hash", minDays: "0", maxDays: "90" },
+  });
 });
 
 test.skipIf(!isRoot)("a run says whose password expires at once", async () => {
   const machine = await accountsMachine();
-  machine.sh("useradd -p hash vt-a; useradd -p hash vt-b; chage -d 100 vt-a");
+  machine.sh("useradd -p hash vt-old; useradd -p hash vt-recent; chage -d 100 vt-old");
   const [told] = await machine.details(a("users", { name: "regular", passwordMaxDays: 90 }));
-  expect(told?.detail).toMatch(/vt-a: [^:]*has expired[^:]*vt-b: password_max_days 99999 -> 90$/u);
+  expect(told?.detail).toMatch(/vt-old: [^:]*has expired[^:]*vt-recent: password_max_days 99999 -> 90$/u);
 });
 
-test.skipIf(!isRoot)("a user that /etc/passwd itself locks keeps no other from its rule", async () => {
+test.skipIf(!isRoot)("a user without an entry in /etc/shadow does not keep a rule from the other users", async () => {
   const machine = await accountsMachine();
-  machine.sh("useradd -p hash vt-a; echo 'vt-b:*:50000:1::/:/bin/sh' >> /etc/passwd");
+  machine.sh("useradd -p hash vt-usual; echo 'vt-no-shadow:*:50000:1::/:/bin/sh' >> /etc/passwd");
   expect(await machine.run(a("users", { name: "regular", passwordMaxDays: 90 }))).toEqual(["changed"]);
 });
 

@@ -10,6 +10,7 @@ import { canMount, smallDisk, tempFolder } from "../../../support/temp-folder.ts
 
 const one = testFile("one", 100);
 const empty = testFile("empty", "");
+/** This file is not in stacks/, so it can only be downloaded. `write` sends it in two halves. */
 const far = testFile("far", 20);
 const importOne = { type: "import", files: [one.source] } as const;
 const readOne = { type: "read", digest: one.source.digest, from: 0 } as const;
@@ -31,26 +32,32 @@ test("disk and memory answer alike, and only whole files outlast a restart", asy
   };
   const readFar = { type: "read", digest: far.source.digest, from: 5 } as const;
   const operations: FileOperation[] = [
+    // An import that names a file which stacks/ lacks.
     { type: "import", files: [one.source, far.source] },
     readOne,
     ...[one, far].map(({ source }) => ({ type: "read-source", file: source }) as const),
+    // A complete import, with a read inside the file and one past its end.
     { type: "import", files: [one.source, empty.source] },
     readOne,
     { ...readOne, from: 200 },
     { type: "verify", digests: [one.source.digest, far.source.digest] },
+    // A download that is read when half done, and whose second half has the wrong bytes.
     write(0),
     readFar,
     write(10, one),
     readFar,
+    // A download that is discarded, and then gets its second half.
     write(0),
     { type: "discard", digest: far.source.digest },
     write(10),
+    // A download that begins twice, is interrupted by a part of another file, and is completed.
     write(0),
     write(0),
     { type: "write", file: one.source, from: 0, bytes: one.bytes.slice(0, 1) },
     write(10),
     readFar,
     { type: "read-source", file: far.source },
+    // A removed file is put back whole: first with the wrong bytes, and then with the right ones.
     { type: "remove", digests: [one.source.digest] },
     ...[far, one].flatMap(({ bytes }): FileOperation[] => [
       { type: "put", digest: one.source.digest, bytes },
@@ -58,6 +65,7 @@ test("disk and memory answer alike, and only whole files outlast a restart", asy
     ]),
     { type: "remove", digests: [one.source.digest] },
     readOne,
+    // A part of a file that is whole already.
     write(0),
   ];
   for (const operation of operations) expect(await perform(operation)).toEqual(memory.perform(operation));
