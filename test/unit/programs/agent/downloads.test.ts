@@ -170,7 +170,9 @@ async function halfFetched() {
     (_, response) => void (responses.push(response), response.setHeader("content-length", 4).write("to")),
   );
   const file = a("file", { url: `http://${address}/tool?token=1`, sha256 });
-  const [root, fetches, ending] = [tempFolder(), new Fetches(), new AbortController()];
+  const root = tempFolder();
+  const fetches = new Fetches();
+  const ending = new AbortController();
   const shown: (AwaitedFile | null)[] = [];
   const onFetching = (now: AwaitedFile | null): void =>
     void (shown.push(now), now?.heldBytes === 2 && ending.abort(new GaveWay()));

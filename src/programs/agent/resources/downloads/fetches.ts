@@ -4,8 +4,8 @@
  */
 import type { AwaitedFile } from "../../../../core/fleet-model/run.ts";
 import type { Resource } from "../../../../core/policy/resource.ts";
+import type { RunSecrets } from "../../run-secrets.ts";
 import { earlyEndOf } from "../commands/program-result.ts";
-import type { ResourceContext } from "../context.ts";
 
 /** A download whose outcome is `Made`. */
 export interface Fetch<Made> {
@@ -16,6 +16,16 @@ export interface Fetch<Made> {
   begin(stop: AbortSignal, onProgress: (file: AwaitedFile) => void): Promise<Made>;
   /** Frees an outcome that no run has taken. */
   free?(made: Made): void;
+}
+
+/** What a wait needs of the `ResourceContext` of its run. */
+interface WaitingRun {
+  readonly downloads: {
+    readonly cancel: AbortSignal | null;
+    readonly onFetching?: ((file: AwaitedFile | null) => void) | undefined;
+  };
+  readonly withdrawn?: AbortSignal | undefined;
+  readonly secrets: Pick<RunSecrets, "hide">;
 }
 
 interface Job {
@@ -31,7 +41,7 @@ export class Fetches {
   #onProgress: ((key: string) => void) | null = null;
 
   /** Rejects as the download does, and with `StillRunning` if the run ends early. */
-  async wait<Made>(fetch: Fetch<Made>, { downloads, withdrawn, secrets }: ResourceContext): Promise<Made> {
+  async wait<Made>(fetch: Fetch<Made>, { downloads, withdrawn, secrets }: WaitingRun): Promise<Made> {
     const { key } = fetch;
     const job = this.#jobs.get(key) ?? this.#begin(fetch, downloads.cancel);
     let onEnd = (): void => undefined;
