@@ -3,7 +3,7 @@
  * a timer starts for one run, nor when this process was stalled and its agents gave up on it.
  */
 
-/** Agents of earlier releases do not say whether they stay connected. One whose stream lasted this long does. */
+/** An agent of an earlier release does not say whether it stays connected, so it counts as staying after this long. */
 const staysAfterMs = 120_000;
 const stallMs = 10_000;
 /** The interval at which `onTick` must be called. */

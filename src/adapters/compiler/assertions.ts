@@ -1,7 +1,10 @@
 /**
- * The assertions of a crate. Each is read as a command with its test as `when`, so that it is checked and given its
- * variables like any condition, which is then turned into its opposite. One that the variables of a line break stops
- * the publish. One that depends on facts travels to the machine and stops its run. The others are not published.
+ * Decides the assertions of a crate at the publish, as far as the variables allow. An assertion that the variables of a
+ * line (an entry of envoys.vgo) make false stops the publish. One that depends on facts is published, and stops the run
+ * on a machine where it is false. One that holds on all lines is dropped.
+ *
+ * By now an assertion is a command whose condition is the opposite of its test (core/policy/assertion.ts). So it has
+ * been checked and given its variables like any other condition.
  */
 import { isWantedWith } from "../../core/policy/conditions/selection.ts";
 import { assertionOf } from "../../core/policy/assertion.ts";
@@ -21,23 +24,24 @@ export function withAssertionsDecided(loaded: LoadedCrate, all: readonly PlacedL
   const areKept = crate.resources.map((resource, at) => {
     const text = assertionOf(resource);
     if (text === undefined) return true;
-    let isOpen = false;
+    let dependsOnFacts = false;
     for (const placed of linesAt(at)) {
       const values = new Map([...crate.variables, ...placed.line.variables]);
       const fails = isWantedWith(resource, values);
-      isOpen ||= fails === undefined;
+      dependsOnFacts ||= fails === undefined;
       if (fails !== true || problems.length >= problemsMax) continue;
       const { file, line } = placed.problemAt([placed.at], { message: "" });
       const own = unescapeBraces(fillText(text, (name) => values.get(name)));
       const message = `This does not hold for ${placed.match} at ${file}:${line}: ${own}`;
       problems.push(problemAt(["resources", at, "when"], { message }));
     }
-    return isOpen;
+    return dependsOnFacts;
   });
-  return only(crate, areKept);
+  return withOnlyKept(crate, areKept);
 }
 
-function only(crate: Crate, areKept: readonly boolean[]): Crate {
+/** The crate with only the resources that are kept. The places in its expansion are renumbered to match. */
+function withOnlyKept(crate: Crate, areKept: readonly boolean[]): Crate {
   const resources = crate.resources.filter((_, at) => areKept[at]);
   if (crate.expansion === undefined) return { ...crate, resources };
   const places = [0];

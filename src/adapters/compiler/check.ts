@@ -187,7 +187,9 @@ function checkWhole(line: PolicyLine, reads: readonly LoadedCrate[], found: Find
   return declared;
 }
 
-/** False for an item that the variables of its line leave out. Only its id counts then, for others to name. */
+/**
+ * False for an item that the variables of its line leave out. Then only its id matters, since other items may name it.
+ */
 function isGiven({ resource }: Item): boolean {
   return isWanted(resource) !== false;
 }

@@ -1,4 +1,4 @@
-/** Works out the logic of one field or value for a line (logic.ts). */
+/** Evaluates the Liquid logic in one field or variable (logic.ts), with the values of one line of envoys.vgo. */
 import { envoyVariables, fillAll } from "../../core/policy/fill.ts";
 import { jinjaAdvice } from "../template/jinja-advice.ts";
 import { restOfTag, TemplateFault, tooSlow } from "../template/template.ts";
@@ -7,25 +7,30 @@ import { NoKey, type FactCases } from "./fact-cases.ts";
 import { logicOf, omitted, ownValues, withPercents } from "./logic.ts";
 import { PublishStandIns, standIn, withPlaceholders, type Secrets } from "./logic-stand-ins.ts";
 
-export interface Surroundings extends Secrets {
+export interface ComputeContext extends Secrets {
   readonly cases: FactCases;
   /** The variable that a name with keys begins with. */
   readonly variableOf: (name: string) => string | undefined;
   /** The value of a variable as Liquid takes it. It is asked only for the branches that are taken. */
   readonly read: (variable: string) => unknown;
-  /** For a map of which only the entry that is picked may be worked out, how to read each; otherwise undefined. */
+  /**
+   * If the variable is a map whose entries may be evaluated one by one, gives a function for each; otherwise undefined.
+   */
   readonly entriesOf: (variable: string) => readonly (readonly [string, () => unknown])[] | undefined;
   readonly unknown: (name: string) => Complaint;
   readonly spend: (steps: number) => void;
   readonly stop: (message: string) => never;
 }
 
-/** The result is a text, number, truth, list or map. Throws `NoKey`, and what `read` throws. */
-export function compute(text: string, around: Surroundings): { readonly result: unknown } | Complaint {
+/**
+ * Evaluates a text with logic. The result is a text, number, boolean, list or map. Throws `NoKey`, and whatever
+ * `context.read` throws.
+ */
+export function compute(text: string, context: ComputeContext): { readonly result: unknown } | Complaint {
   const logic = logicOf(text);
   if (logic instanceof TemplateFault) return logicComplaint(text, logic);
   const scope = { ...ownValues, ...Object.fromEntries(envoyVariables.map((name) => [name, standIn(name)])) };
-  // Liquid would wrap what is thrown within it.
+  // Liquid wraps an error that a getter throws, so the original is kept here and thrown again afterwards.
   let failure: Error | undefined;
   const define = (owner: object, name: string, work: () => unknown): void => {
     let value: unknown;
@@ -39,18 +44,19 @@ export function compute(text: string, around: Surroundings): { readonly result: 
     Object.defineProperty(owner, name, { get, configurable: true, enumerable: owner !== scope });
   };
   const read = (variable: string): unknown => {
-    const entries = isOnlyPickedFrom(variable, text) ? around.entriesOf(variable) : undefined;
-    if (entries === undefined) return around.read(variable);
+    const entries = isOnlyPickedFrom(variable, text) ? context.entriesOf(variable) : undefined;
+    if (entries === undefined) return context.read(variable);
     const map = {};
     for (const [key, work] of entries) define(map, key, work);
     return map;
   };
   for (const name of logic.names) {
-    const variable = around.variableOf(name);
+    const variable = context.variableOf(name);
     if (variable !== undefined) define(scope, variable, () => read(variable));
-    else if (logic.needed.has(name) && !Object.hasOwn(scope, name.split(".", 2).join("."))) return around.unknown(name);
+    else if (logic.needed.has(name) && !Object.hasOwn(scope, name.split(".", 2).join(".")))
+      return context.unknown(name);
   }
-  const standIns = new PublishStandIns(around.cases, around);
+  const standIns = new PublishStandIns(context.cases, context);
   const { template } = logic;
   const before = template.steps;
   try {
@@ -62,7 +68,7 @@ export function compute(text: string, around: Surroundings): { readonly result: 
     if (failure !== undefined) throw failure;
     if (!(caught instanceof TemplateFault)) throw caught;
     // Each further item, case and line would take as long again.
-    if (caught.message === tooSlow) around.stop(logicComplaint(text, caught).message);
+    if (caught.message === tooSlow) context.stop(logicComplaint(text, caught).message);
     const fact = standIns.missed.find((one) => caught.message.endsWith(`.${standIn(one)} has no value`));
     if (fact === undefined) return logicComplaint(text, caught);
     const [map = ""] = caught.message.split(`.${standIn(fact)}`);
@@ -70,11 +76,13 @@ export function compute(text: string, around: Surroundings): { readonly result: 
       `${withPlaceholders(map)} has no key {{ ${fact} }}, this machine's ${fact}. Add the key, or a default.`,
     );
   } finally {
-    around.spend(template.steps - before);
+    context.spend(template.steps - before);
   }
 }
 
-/** Whether a key follows the name wherever the text has it. */
+/**
+ * Whether the text only picks entries from this variable, as in `ports.web` or `ports[name]`, and never uses all of it.
+ */
 function isOnlyPickedFrom(variable: string, text: string): boolean {
   return !text.split(/[^\w.[]+/u).includes(variable);
 }

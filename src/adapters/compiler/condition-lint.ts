@@ -1,6 +1,6 @@
 /**
- * Finds the tests of a condition that cannot mean what their writer meant: a list that is compared with a text, an order
- * of what has none, a value that a fact never has.
+ * Finds tests in a condition (`when`) that cannot mean what their author intended. Examples are a list that is compared
+ * with a text, `<` between values that have no order, and a value that a fact never has.
  */
 import {
   leavesOf,

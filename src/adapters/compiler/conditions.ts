@@ -76,7 +76,7 @@ export function resolveConditions(stacks: ReadStacks, sources: readonly SourceFi
     const edition = stacks.unexpanded.get(name)?.edition ?? 1;
     const resources = loaded.crate.resources.map((resource, at) =>
       found.size < lintWarningsMax
-        ? bound(resource, edition, known, stacks.secrets.names, (lintWarnings) => tell(at, lintWarnings))
+        ? withConditionValues(resource, edition, known, stacks.secrets.names, (lintWarnings) => tell(at, lintWarnings))
         : resource,
     );
     const crate = { ...loaded.crate, resources };
@@ -85,8 +85,11 @@ export function resolveConditions(stacks: ReadStacks, sources: readonly SourceFi
     const whole = resources.map((resource, at) =>
       isRefused()
         ? resource
-        : completed(resource, stacks.made.get(name)?.[at]?.factCase, stacks.secrets.names, (lintWarnings) =>
-            tell(at, lintWarnings),
+        : withPublishedCondition(
+            resource,
+            stacks.made.get(name)?.[at]?.factCase,
+            stacks.secrets.names,
+            (lintWarnings) => tell(at, lintWarnings),
           ),
     );
     for (const lintWarning of [...found.values()].slice(0, lintWarningsMax))
@@ -107,8 +110,11 @@ function unknownIn({ resources }: Crate, known: ReadonlySet<string>): string[] {
     .flatMap(([first = ""]) => (first === "envoy" || first === "item" ? [] : first));
 }
 
-/** The resource with the variables of its condition. Those that it has already, such as its item, stay. */
-function bound(
+/**
+ * Checks the condition of a resource, and adds the variables that it uses to `whenValues`. Entries that are there
+ * already, such as its item, stay.
+ */
+function withConditionValues(
   resource: Resource,
   edition: Edition,
   known: ReadonlySet<string>,
@@ -143,8 +149,11 @@ function bound(
   return entries.size === 0 ? marked : { ...marked, whenValues: [...entries.values()] };
 }
 
-/** The resource with the condition that is published: the author's own, which has been checked, within its case. */
-function completed(
+/**
+ * Gives a resource the condition that is published. That is the author's own, negated for an assertion, and joined with
+ * the condition of the resource's case of facts (fact-cases.ts).
+ */
+function withPublishedCondition(
   resource: Resource,
   factCase: string | undefined,
   secrets: ReadonlySet<string>,
@@ -160,7 +169,12 @@ function completed(
   const isTooLong = parseCondition(when) instanceof ConditionFault;
   const shorter = isTooLong && factCase !== undefined ? withNamesListed(factCase) : undefined;
   if (shorter !== undefined)
-    return completed({ ...resource, whenValues: [...whenValues, shorter.entry] }, shorter.factCase, secrets, tell);
+    return withPublishedCondition(
+      { ...resource, whenValues: [...whenValues, shorter.entry] },
+      shorter.factCase,
+      secrets,
+      tell,
+    );
   if (isTooLong)
     tell([
       { message: "These tests make too long a condition; use fewer keys, a template, or lines of envoys.vgo.", at: 0 },
@@ -168,7 +182,10 @@ function completed(
   return factCase === undefined ? { ...resource, when } : { ...resource, when, whenValues };
 }
 
-/** The case of the machines that a map of hostnames lacks, with those names as a list beside the condition. */
+/**
+ * Shortens the case of the machines that a map of hostnames lacks: one test against a list replaces a test for each
+ * name.
+ */
 function withNamesListed(factCase: string): Record<"factCase" | "entry", string> | undefined {
   const fact = /not (envoy\.(?:hostname|nodename|address)) == "/u.exec(factCase)?.[1];
   if (fact === undefined) return undefined;

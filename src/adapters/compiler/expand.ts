@@ -89,18 +89,18 @@ interface Shared {
   /** What is left of `expansionLimits`. */
   readonly left: Record<"resources" | "characters" | "differences" | "steps", number>;
   readonly warnings: Problem[];
-  /** Called before an entry makes its resources; it may throw `Enough`. Null while resources are only counted. */
+  /** Called before an entry makes its resources, and may throw `ExpansionStopped`. Null while they are only counted. */
   readonly beforeMaking: (() => void) | null;
 }
 
-/** Resources are counted ahead only beyond this many, so that a usual policy is gone through once. */
+/** Counting resources ahead of making them begins only beyond this many, so a usual policy takes a single pass. */
 const uncounted = { resources: 2_000, perLine: 4 } as const;
 
 const noNames: ReadonlySet<string> = new Set();
 
-/** Ends the expansion of all crates. */
-class Enough extends Error {
-  override readonly name: string = "Enough";
+/** Thrown to end the expansion of all crates, when a limit is passed or the problems are too many. */
+class ExpansionStopped extends Error {
+  override readonly name: string = "ExpansionStopped";
 }
 
 /** Replaces the crates that need it by their expansion; those with problems move to `unread`. */
@@ -126,34 +126,34 @@ export function expandCrates(stacks: ReadStacks, files: StacksFiles, notations: 
       countAt = -Infinity;
       const counting = { ...shared, left: { ...expansionLimits }, beforeMaking: null };
       const totals = new Map<string, number>();
-      for (const { loaded, written } of needing)
+      for (const { loaded, written } of toExpand)
         new CrateExpansion(loaded, written, counting).count(linesOf.get(loaded.crate.name) ?? [], totals);
     },
   };
-  const needing = [...crates.values()].flatMap((loaded) => {
+  const toExpand = [...crates.values()].flatMap((loaded) => {
     const written = required(stacks.unexpanded.get(loaded.crate.name), "a crate was never read");
     const read = readers[written.edition];
-    const isPlainly = usesOfLines(read).size + usesIn([loaded.crate], read).size === 0;
-    return isPlainly && !written.resources.includes(undefined) ? [] : [{ loaded, written }];
+    const hasOnlyPlainVariables = usesOfLines(read).size + usesIn([loaded.crate], read).size === 0;
+    return hasOnlyPlainVariables && !written.resources.includes(undefined) ? [] : [{ loaded, written }];
   });
   const linesOf = new Map<string, PlacedLine[]>();
-  for (const placed of needing.length === 0 ? [] : stacks.lines)
+  for (const placed of toExpand.length === 0 ? [] : stacks.lines)
     for (const name of new Set(placed.line.crates)) append(linesOf, name, placed);
-  let isEnough = false;
-  for (const { loaded, written } of needing) {
+  let isStopped = false;
+  for (const { loaded, written } of toExpand) {
     const { name } = loaded.crate;
     const before = shared.problems.length;
     try {
-      const expanded = isEnough ? null : new CrateExpansion(loaded, written, shared).expand(linesOf.get(name) ?? []);
+      const expanded = isStopped ? null : new CrateExpansion(loaded, written, shared).expand(linesOf.get(name) ?? []);
       if (expanded !== null) {
         crates.set(name, expanded.loaded);
         stacks.made.set(name, expanded.made);
       }
     } catch (caught) {
-      if (!(caught instanceof Enough)) throw caught;
-      isEnough = true;
+      if (!(caught instanceof ExpansionStopped)) throw caught;
+      isStopped = true;
     }
-    if (!isEnough && shared.problems.length === before) continue;
+    if (!isStopped && shared.problems.length === before) continue;
     crates.delete(name);
     unread.add(name);
   }
@@ -169,10 +169,11 @@ function templatesOf(made: readonly Made[]): readonly string[] {
 }
 
 /** An entry whose resources may depend on the line. */
-interface Varying extends Entry {
+interface VaryingEntry extends Entry {
   readonly at: number;
-  /** The variables that may matter to it, and those of them whose very values do. */
+  /** The variables that it may use, directly or through other variables. */
   readonly reached: ReadonlySet<string>;
+  /** Those of them whose values it needs at the publish. */
   readonly valuesNeeded: ReadonlySet<string>;
   /** Its resources, by the values of a line that matter to it. The key of a line without any is "". */
   readonly byValues: Map<string, readonly MadeFrom[]>;
@@ -184,9 +185,9 @@ interface Varying extends Entry {
 }
 
 /** The lines that agree in all values that matter to a crate. `own` has the entries that these values reach. */
-interface Alike {
+interface LineGroup {
   readonly matches: string[];
-  readonly own: ReadonlyMap<Varying, readonly MadeFrom[]>;
+  readonly own: ReadonlyMap<VaryingEntry, readonly MadeFrom[]>;
 }
 
 class CrateExpansion {
@@ -198,18 +199,18 @@ class CrateExpansion {
   /** The variables that use others somewhere. */
   readonly #composed: ReadonlySet<string>;
   readonly #owner: Owner;
-  readonly #varying = new Map<number, Varying>();
+  readonly #varying = new Map<number, VaryingEntry>();
   /** The entries with `each`, by their ids as written. */
   readonly #byId = new Map<string, number[]>();
   /** By the name of a variable, the entries that it may matter to. */
-  readonly #reaching = new Map<string, Varying[]>();
-  /** The same for the entries that need its very value. */
-  readonly #needingValue = new Map<string, Varying[]>();
+  readonly #reaching = new Map<string, VaryingEntry[]>();
+  /** By the name of a variable, the entries that need its value at the publish. */
+  readonly #needingValue = new Map<string, VaryingEntry[]>();
   /** The problems so far, by place and text, since many lines may run into one. */
-  readonly #told = new Set<string>();
+  readonly #reported = new Set<string>();
   readonly #values: CrateValues;
   /** The entry whose resources are being made. */
-  #current: Varying | undefined;
+  #current: VaryingEntry | undefined;
   #isNeeded: boolean;
   #hasLines = true;
   /** While resources are only counted, their lists stay empty. This has the length that each would have. */
@@ -255,14 +256,17 @@ class CrateExpansion {
       for (const one of itemKeys.warnings())
         this.#shared.warnings.push(this.#loaded.problemAt(["resources", at, "when"], one));
     for (const { written, itemKeys } of this.#varying.values()) this.#shared.itemKeys.set(written, itemKeys.given);
-    return this.#isNeeded ? this.#laidOut(groups, lines) : null;
+    return this.#isNeeded ? this.#layOut(groups, lines) : null;
   }
 
-  /** Throws `Enough` if the items pass a limit. `totals` has those of the crates so far, by the match of each line. */
+  /**
+   * Throws `ExpansionStopped` if the items pass a limit. `totals` has those of the crates so far, by the match of each
+   * line.
+   */
   count(lines: readonly PlacedLine[], totals: Map<string, number>): void {
     const groups = this.#groupsOf(lines);
     const entries = [...this.#varying.values()];
-    const countOf = (entry: Varying, own?: Alike["own"]): number =>
+    const countOf = (entry: VaryingEntry, own?: LineGroup["own"]): number =>
       this.#counts.get(own?.get(entry) ?? entry.byValues.get("")) ?? 0;
     const usual = entries.reduce((sum, entry) => sum + countOf(entry), 0);
     for (const { matches, own } of this.#hasLines ? groups : []) {
@@ -278,11 +282,12 @@ class CrateExpansion {
     }
   }
 
-  #groupsOf(lines: readonly PlacedLine[]): readonly Alike[] {
+  /** Groups the lines by the values that matter to the crate, and makes the resources of each group. */
+  #groupsOf(lines: readonly PlacedLine[]): readonly LineGroup[] {
     this.#hasLines = lines.length > 0;
-    const groups = new Map<string, Alike>();
+    const groups = new Map<string, LineGroup>();
     /** The entries that every line so far has had values for. The others have been made with the defaults. */
-    let unmade = [...this.#varying.values()];
+    let notYetMade = [...this.#varying.values()];
     for (const placed of lines.length === 0 ? [undefined] : lines) {
       const variables = placed === undefined ? [] : this.#distinguishing(placed.line);
       const key = this.#keyOf(variables, this.#needingValue);
@@ -292,12 +297,12 @@ class CrateExpansion {
         continue;
       }
       const scope = this.#scopeOf(placed);
-      const own = new Map<Varying, readonly MadeFrom[]>();
+      const own = new Map<VaryingEntry, readonly MadeFrom[]>();
       for (const entry of new Set(variables.flatMap(([name, value]) => this.#reachedBy(name, value))))
         if (this.#valuesKey(entry, variables) !== "") own.set(entry, this.#resourcesOf(entry, variables, scope));
       for (const entry of own.keys()) this.#spend(entry, "differences", 1);
-      for (const entry of unmade) if (!own.has(entry)) this.#resourcesOf(entry, variables, scope);
-      unmade = unmade.filter((entry) => own.has(entry));
+      for (const entry of notYetMade) if (!own.has(entry)) this.#resourcesOf(entry, variables, scope);
+      notYetMade = notYetMade.filter((entry) => own.has(entry));
       groups.set(key, { matches: [placed?.line.match ?? ""], own });
       this.#isNeeded ||= scope.hasExpanded;
     }
@@ -315,6 +320,7 @@ class CrateExpansion {
       .map(([name, value]) => [name, isQuoted(name) ? `${value}\u0000` : value]);
   }
 
+  /** Notes an entry as varying if its resources may depend on the line. */
   #add(written: Written, at: number): void {
     const closed = this.#written.resources[at];
     const kind = required(writtenKindOf(written), "the schema accepted a resource of no kind");
@@ -322,7 +328,7 @@ class CrateExpansion {
     const others = this.#othersNamedBy(written);
     const reached = this.#reach([
       ...usedNames.all,
-      ...this.#namesBeside(written, closed),
+      ...this.#namesInConditionAndTemplate(written, closed),
       ...others.flatMap(({ all }) => all),
     ]);
     if (closed !== undefined && others.length === 0 && ![...reached].some((name) => this.#isExpanded(name))) return;
@@ -336,7 +342,7 @@ class CrateExpansion {
     ]);
     for (const name of valuesNeeded) reached.add(name);
     const { crate, problemAt } = this.#loaded;
-    const entry: Varying = {
+    const entry: VaryingEntry = {
       ...usedNames,
       written,
       kind,
@@ -355,7 +361,7 @@ class CrateExpansion {
     for (const name of valuesNeeded) append(this.#needingValue, name, entry);
   }
 
-  /** What the entries with `each` mention that this one names as a whole. */
+  /** The names used by those entries with `each` that this entry lists in `depends_on` or `notify`. */
   #othersNamedBy(written: Written): UsedNames[] {
     const ids = "each" in written || this.#byId.size === 0 ? [] : [written["depends_on"], written["notify"]].flat();
     return ids
@@ -367,7 +373,7 @@ class CrateExpansion {
           required(writtenKindOf(other), "an entry has no kind"),
           this.#written.edition,
         );
-        return { ...usedNames, all: [...usedNames.all, ...this.#namesBeside(other, undefined)] };
+        return { ...usedNames, all: [...usedNames.all, ...this.#namesInConditionAndTemplate(other, undefined)] };
       });
   }
 
@@ -376,7 +382,7 @@ class CrateExpansion {
   }
 
   /** The names that the condition and the template of an entry may use. */
-  #namesBeside(written: Written, closed: Resource | undefined): readonly string[] {
+  #namesInConditionAndTemplate(written: Written, closed: Resource | undefined): readonly string[] {
     const composed = this.#composed;
     const tested = namesOfCondition(written);
     // Bolts pass all other values on as they are.
@@ -405,12 +411,15 @@ class CrateExpansion {
     return reached;
   }
 
-  /** The entries that a line's value may change. A plain text changes only those that need it, or had something else. */
-  #reachedBy(name: string, value: string): readonly Varying[] {
+  /**
+   * The entries that a line's value may change. A plain text changes only the entries that need its value, unless it
+   * replaces a value that is not plain.
+   */
+  #reachedBy(name: string, value: string): readonly VaryingEntry[] {
     return (this.#keyOf([[name, value]], noNames) === "" ? this.#needingValue : this.#reaching).get(name) ?? [];
   }
 
-  #valuesKey({ reached, valuesNeeded }: Varying, variables: Variables): string {
+  #valuesKey({ reached, valuesNeeded }: VaryingEntry, variables: Variables): string {
     return this.#keyOf(
       variables.filter(([name]) => reached.has(name)),
       valuesNeeded,
@@ -435,7 +444,7 @@ class CrateExpansion {
     return new Scope([ownerOf(placed.line, problemAt, notations), this.#owner], this.#values);
   }
 
-  #resourcesOf(entry: Varying, variables: Variables, scope: Scope): readonly MadeFrom[] {
+  #resourcesOf(entry: VaryingEntry, variables: Variables, scope: Scope): readonly MadeFrom[] {
     const key = this.#valuesKey(entry, variables);
     const known = entry.byValues.get(key);
     if (known !== undefined) return known;
@@ -453,8 +462,8 @@ class CrateExpansion {
     const { beforeMaking } = this.#shared;
     const take = (made: Made | readonly Fault[]): void => {
       if (beforeMaking === null) return;
-      if ("resource" in made) resources.push(this.#kept(entry, made));
-      else for (const fault of made) this.#tell(entry, fault);
+      if ("resource" in made) resources.push(this.#keep(entry, made));
+      else for (const fault of made) this.#report(entry, fault);
     };
     inEachCase(entry, null, making, take, () => {
       const found = itemsOf(entry, scope);
@@ -462,7 +471,7 @@ class CrateExpansion {
       this.#spend(entry, "resources", Math.max(1, items.length));
       this.#spend(entry, "steps", items.length * entry.all.length);
       if (beforeMaking === null) this.#counts.set(resources, items.length + (this.#counts.get(resources) ?? 0));
-      else if ("path" in found) this.#tell(entry, found);
+      else if ("path" in found) this.#report(entry, found);
       else beforeMaking();
       for (const item of beforeMaking === null ? [] : items) {
         if (entry.faulty > problemsMax) break;
@@ -474,7 +483,7 @@ class CrateExpansion {
     return resources;
   }
 
-  #kept(entry: Varying, made: Made): MadeFrom {
+  #keep(entry: VaryingEntry, made: Made): MadeFrom {
     const text = JSON.stringify([made.resource, [...made.bound], ...textsOf(made.factCase)]);
     this.#spend(entry, "characters", text.length);
     const kept = entry.distinct.get(text) ?? { ...made, entry: entry.at };
@@ -482,7 +491,7 @@ class CrateExpansion {
     return kept;
   }
 
-  #spend(entry: Varying, what: keyof Shared["left"], count: number): void {
+  #spend(entry: VaryingEntry, what: keyof Shared["left"], count: number): void {
     const isTooLong = what === "resources" && count > resourceLimits.resources;
     if (!isTooLong && (this.#shared.left[what] -= count) >= 0) return;
     const message = isTooLong
@@ -492,22 +501,24 @@ class CrateExpansion {
     this.#stop(entry, message);
   }
 
-  #stop(entry: Varying, message: string): never {
-    this.#tell(entry, { path: "each" in entry.written ? ["each"] : [], message });
-    throw new Enough();
+  #stop(entry: VaryingEntry, message: string): never {
+    this.#report(entry, { path: "each" in entry.written ? ["each"] : [], message });
+    throw new ExpansionStopped();
   }
 
-  #tell(entry: Varying, { path, ...complaint }: Fault): void {
+  #report(entry: VaryingEntry, { path, ...complaint }: Fault): void {
     if (!this.#hasLines && awaitsValue(complaint)) return;
     entry.faulty++;
     const { problems } = this.#shared;
     const problem = this.#loaded.problemAt(["resources", entry.at, ...path], complaint);
-    if (this.#told.size < this.#told.add(JSON.stringify(problem)).size) problems.push(problem);
-    if (problems.length >= problemsMax) throw new Enough();
+    const text = JSON.stringify(problem);
+    if (!this.#reported.has(text)) problems.push(problem);
+    this.#reported.add(text);
+    if (problems.length >= problemsMax) throw new ExpansionStopped();
   }
 
   /** Puts the resources of the defaults first, and then those of single lines, entry by entry. */
-  #laidOut(groups: readonly Alike[], lines: readonly PlacedLine[]): { loaded: LoadedCrate; made: MadeFrom[] } {
+  #layOut(groups: readonly LineGroup[], lines: readonly PlacedLine[]): { loaded: LoadedCrate; made: MadeFrom[] } {
     const made: MadeFrom[] = [];
     const starts = this.#written.resources.map((resource, at) => {
       const start = made.length;
@@ -558,8 +569,11 @@ class CrateExpansion {
   }
 }
 
-/** The resources of the defaults. If no line has those, and all get the same, then these. */
-function usualOf(entry: Varying, groups: readonly Alike[]): readonly MadeFrom[] {
+/**
+ * The resources that an entry makes with the crate's defaults. If no line uses the defaults, these are the resources
+ * that all lines get, or none if the lines differ.
+ */
+function usualOf(entry: VaryingEntry, groups: readonly LineGroup[]): readonly MadeFrom[] {
   const known = entry.byValues.get("");
   if (known !== undefined) return known;
   const first = groups[0]?.own.get(entry) ?? [];

@@ -1,9 +1,10 @@
 /**
- * A publish does not know the facts of a machine. Where a field tests one, the resource is made once for each answer,
- * under the condition that leads to it. Every machine of a line is sent all these cases, and picks its own (FA-106).
+ * Splits a resource into "cases" where one of its fields tests a fact, which a publish does not know. The resource is
+ * made once for each outcome of the tests, under the condition that leads to that outcome. Every machine of a line is
+ * sent all the cases, and picks its own (FA-106).
  *
- * The work is simply repeated: an open question is first answered with yes, and the answers up to it, with a no in its
- * place, are kept for a later round.
+ * The cases are found by doing the work again and again. A test that could go either way is first taken as true. The
+ * outcomes so far, with this test as false, are kept for a later round.
  */
 import type { Conditional } from "../../core/policy/conditions/selection.ts";
 import { editionEntry } from "../../core/policy/edition.ts";
@@ -12,13 +13,19 @@ import { canMeet } from "./condition-overlap.ts";
 /** The most cases of one resource, or of one `each`. */
 export const casesMax = 64;
 
-/** A map has no key for the machines of the present case. The message says so, with their fact still to be filled in. */
+/**
+ * Thrown when a fact picks from a map that has no key for the machines of the present case. The message still has the
+ * fact as a variable, for the machine to fill in.
+ */
 export class NoKey extends Error {
   override readonly name: string = "NoKey";
 }
 
 export class FactCases {
-  /** How many questions were asked, so that a value which depends on an answer is not kept. */
+  /**
+   * Counts the tests so far. A caller that sees it rise knows that its value depends on the case, and must not cache
+   * it.
+   */
   asked = 0;
   /** The tests that hold in the present case. */
   #holding: readonly string[] = [];

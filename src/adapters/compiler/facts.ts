@@ -1,6 +1,7 @@
 /**
- * Marks the resources of a policy that use a fact, in their own texts or through a variable. The mark is a field of the
- * level of that fact, so bolts and agents that do not know it keep their last policy (FA-102).
+ * Marks the resources of a policy that use a fact, in their own texts or through a variable. The mark is a field that
+ * only the releases with that fact can decode. So an older bolt or agent keeps its last policy, and does not apply one
+ * that it would misread (FA-102).
  */
 import { factVariables, laterFactVariables } from "../../core/policy/facts.ts";
 import { namesIn, namesUsedBy } from "../../core/policy/fill.ts";
@@ -12,21 +13,24 @@ import { usesEdition } from "../../core/policy/edition.ts";
 import { resourceLimits } from "../../core/policy/resource-limits.ts";
 
 export function withFactsMarked(crates: readonly Crate[], lines: readonly PolicyLine[]): readonly Crate[] {
-  const telling = namesOfFacts(factVariables, [...crates, ...lines]);
-  const later = namesOfFacts(laterFactVariables, [...crates, ...lines]);
+  const factNames = namesOfFacts(factVariables, [...crates, ...lines]);
+  const laterFactNames = namesOfFacts(laterFactVariables, [...crates, ...lines]);
   return crates.map((crate) => ({
     ...crate,
     resources: crate.resources.map((resource) => {
       // Most resources have no variable at all, and testing for that costs much less than finding their names.
       const names = JSON.stringify(resource).includes("{{") ? [...namesUsedBy(resource)] : [];
-      const marked: Resource = names.some((name) => telling.has(name)) ? { ...resource, usesFacts: true } : resource;
-      const isLater = names.some((name) => later.has(name)) || testsLaterFact(resource);
+      const marked: Resource = names.some((name) => factNames.has(name)) ? { ...resource, usesFacts: true } : resource;
+      const isLater = names.some((name) => laterFactNames.has(name)) || testsLaterFact(resource);
       return isLater ? { ...marked, usesLaterFacts: true } : marked;
     }),
   }));
 }
 
-/** The same for the templates and conditions of edition 2, and those that may get a value too long for older agents. */
+/**
+ * Marks the resources that older agents would misread: those with a template or condition of edition 2, and those that
+ * may get a value too long for them.
+ */
 export function withValuesMarked(crates: readonly Crate[], lines: readonly PolicyLine[]): readonly Crate[] {
   const sizeOf = filledSizeIn([...crates, ...lines]);
   const isLater = (one: Resource): boolean => {
@@ -39,7 +43,10 @@ export function withValuesMarked(crates: readonly Crate[], lines: readonly Polic
   }));
 }
 
-/** Every agent that reads a condition knows the other facts. A variable with the name `envoy` hides the facts. */
+/**
+ * Whether a condition tests a fact that 0.2.0 lacks. The other facts need no mark, since every agent that reads
+ * conditions knows them. A variable with the name `envoy` hides the facts.
+ */
 function testsLaterFact({ when, whenValues = [] }: Resource): boolean {
   if (when === undefined || whenValues.some((entry) => entry.startsWith("envoy="))) return false;
   return namesOfCondition({ when }).some((name) => laterFactVariables.includes(name));

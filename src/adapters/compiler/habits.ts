@@ -1,6 +1,6 @@
 /**
- * Advice for authors who write a crate as they would write a role of Ansible. It only rewords what is refused anyway:
- * the nearest word by its letters does not lead from `with_items` to `each`.
+ * Adds advice to the complaints about a crate that is written like an Ansible role. It refuses nothing by itself. The
+ * usual suggestion, the known word with the most similar spelling, would never lead from `with_items` to `each`.
  */
 import { closestWord } from "../../core/kernel/text.ts";
 import { envoyVariables } from "../../core/policy/fill.ts";
@@ -8,7 +8,7 @@ import { kinds } from "../../core/policy/resource.ts";
 import type { PathComplaint } from "../yaml/complaints.ts";
 import type { Complaint } from "../yaml/problem.ts";
 
-/** By our word, those of Ansible for it. */
+/** Maps each of our words to the words that Ansible has for it. */
 type Synonyms = Readonly<Record<string, readonly string[]>>;
 
 const kindSynonyms: Synonyms = {

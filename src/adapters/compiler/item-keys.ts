@@ -1,4 +1,7 @@
-/** Collects the keys of the items of an `each`, and finds those that its condition tests and no item has on any line. */
+/**
+ * Collects the keys of the items of an `each`. If the entry's condition tests a key that no item has on any line, that
+ * is probably a typo, and this file warns of it.
+ */
 import { closestWord } from "../../core/kernel/text.ts";
 import type { Complaint } from "../yaml/problem.ts";
 import { namesOfCondition, type Written } from "./entries.ts";
@@ -12,31 +15,32 @@ const message =
 export class ItemKeys {
   /** The keys of the items, each with a place where it stands. */
   readonly given: Map<string, Place> = new Map();
-  readonly #lacking: Set<string>;
+  readonly #testedButUnseen: Set<string>;
   readonly #seen = new Set<string>();
   #hasItems = false;
 
   constructor(written: Written) {
-    this.#lacking = new Set(namesOfCondition(written).filter(isItemName));
+    this.#testedButUnseen = new Set(namesOfCondition(written).filter(isItemName));
   }
 
+  /** Notes the keys of one item. An item that was made from an entry of a map counts by that entry's value. */
   see(item: Value | undefined, scope: Scope): void {
     const own =
       item?.type === "map" && [...item.entries.keys()].join() === "key,value" ? item.entries.get("value") : item;
     for (const [key, { place }] of own?.type === "map" && this.given.size < keysMax ? own.entries : [])
       if (!this.given.has(key)) this.given.set(key, place);
-    if (item === undefined || this.#lacking.size === 0) return;
+    if (item === undefined || this.#testedButUnseen.size === 0) return;
     this.#hasItems = true;
-    for (const name of this.#lacking)
+    for (const name of this.#testedButUnseen)
       if (scope.find(scope.edition === 2 ? name.replace(/\.(?:size|first|last)\b.*/u, "") : name, item) !== undefined)
-        this.#lacking.delete(name);
+        this.#testedButUnseen.delete(name);
     if (item.type === "map" && this.#seen.size < keysMax)
       for (const key of item.entries.keys()) this.#seen.add(`item.${key}`);
   }
 
-  /** They are no refusals, since a crate may test a key that only some of its users give. */
+  /** These do not stop a publish, since a crate may test a key that only some of its users give. */
   warnings(): Complaint[] {
-    return [...(this.#hasItems ? this.#lacking : [])].map((value) => {
+    return [...(this.#hasItems ? this.#testedButUnseen : [])].map((value) => {
       const suggestion = closestWord(value, [...this.#seen].slice(0, keysMax));
       return { message, value, ...(suggestion === undefined ? {} : { suggestion }) };
     });

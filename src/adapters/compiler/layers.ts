@@ -78,7 +78,9 @@ export function linesOfEntries(
   return { lines, problems };
 }
 
-/** Warns of the values for one machine that stand after the `match` whose layers it gets. */
+/**
+ * Warns of an entry with values for one machine that is never reached, because an earlier `match` with layers takes it.
+ */
 function lateExceptions(lines: readonly PlacedLine[]): Problem[] {
   const problems: Problem[] = [];
   let table: LineTable<{ readonly match: string; readonly placed: PlacedLine }> | undefined;
@@ -95,7 +97,10 @@ function lateExceptions(lines: readonly PlacedLine[]): Problem[] {
   return problems;
 }
 
-/** `db1`, `{role}1` and `db[12]` name machines. `db1*` and `db[1-3]` do so only before a wider match with placeholders. */
+/**
+ * Whether an entry is meant for particular machines, not as a default for many. `db1`, `{role}1` and `db[12]` always
+ * are. `db1*` and `db[1-3]` are only if a wider match with placeholders follows.
+ */
 function isException(entry: Entry, [first]: readonly PlacedLine[], entries: readonly Entry[]): boolean {
   const [host = ""] = (entry.match ?? "").replace(placeholder, "").split(".");
   if (!/\w/u.test(host)) return false;
@@ -146,7 +151,10 @@ function titleOf({ layer = [] }: Entry): string {
   return layer.join(" ");
 }
 
-/** Longer values come first, so that under `{role}*` the line for `web` does not take the machines of `webcache`. */
+/**
+ * The values that layers give each placeholder. Longer ones come first, so that under `{role}*` the line for `web` does
+ * not take the machines of `webcache`.
+ */
 function valuesByName(layers: readonly Entry[]): ReadonlyMap<string, Choice> {
   const values = new Map<string, string[]>();
   const pairs = new Set(layers.flatMap(({ layer = [] }) => (layer.length === 1 ? layer : [])));

@@ -1,7 +1,7 @@
 /**
- * Decides by names which entries of stacks/ belong to the policy. The folder is often a repository, so all else in it is
- * skipped. An entry that only just misses a name of the policy is pointed out, because a publish without it could give
- * machines the wrong crates or values, or reach them all at once.
+ * Decides by their names which files and folders in stacks/ belong to the policy. The folder is often a repository, so
+ * everything else in it is skipped. A name that is nearly right is pointed out, because a publish without that file
+ * could give machines the wrong crates or values, or reach them all at once.
  */
 import { posix } from "node:path";
 import { closestWord } from "../../core/kernel/text.ts";
@@ -45,13 +45,19 @@ const ordinaryFolders = /^(?:tests?|testdata|fixtures|examples?|docs?|vendor)$/i
 
 const isOrdinary = (name: string): boolean => ordinaryNames.some((names) => names.test(name));
 
-/** A crate does nothing until the policy names it, and a policy that names a missing crate is refused. */
+/**
+ * The remark on a link or folder where a plain file is expected. Among the crates it is only a warning, because a
+ * policy that names the missing crate is refused anyway.
+ */
 export function notPlain(path: string): NearMiss {
   const message = "Neither links nor further folders are read here; copy the files to this place.";
   return { message, refuses: posix.dirname(path) !== cratesFolder };
 }
 
-/** For a skipped file; `beside` are the names in its folder. One beside NAME.vgo is taken for a copy or the source. */
+/**
+ * The remark on a skipped file whose name is nearly right, or null. `beside` are the names in its folder. A file beside
+ * the rightly named one is taken for its copy or source.
+ */
 export function misnamedFile(path: string, beside: readonly string[]): NearMiss | null {
   const { dir, base } = posix.parse(path);
   const [stem = ""] = base.split(".");
@@ -63,7 +69,10 @@ export function misnamedFile(path: string, beside: readonly string[]): NearMiss 
   return { message, refuses: meant === renamed && wrongEndings.test(base.slice(stem.length)) };
 }
 
-/** For a skipped folder. One among the crates needs no remark: a line that names a crate in there is refused. */
+/**
+ * The remark on a skipped folder with .vgo files, or null. A folder among the crates needs none, because a line that
+ * names a crate in there is refused.
+ */
 export function misplacedFolder(path: string, beside: readonly string[], hasVgoFiles: () => boolean): NearMiss | null {
   const { dir, base } = posix.parse(path);
   if (dir === cratesFolder || isOrdinary(base) || ordinaryFolders.test(path) || !hasVgoFiles()) return null;

@@ -1,4 +1,7 @@
-/** A list of packages is short for `each` over its names. The packages of one `each` share a call of apt. */
+/**
+ * Rewrites a list of packages, `package: [a, b]`, as an entry with `each` over the names. The packages of one `each`
+ * are marked as `together`, so that one call of the package manager installs them.
+ */
 import type { Path } from "../yaml/problem.ts";
 
 type Entry = Readonly<Record<string, unknown>>;
@@ -14,14 +17,14 @@ export function withListAsEach(entry: Entry): Entry {
   return "package" in entry && "each" in entry ? { together: true, ...entry } : entry;
 }
 
-/** In edition 2, the name of a package may turn out to be a list. */
+/** Wraps a computed name of a package in a list, because in edition 2 it may turn out to be a list of names. */
 export function withComputedList(entry: unknown): unknown {
   const { package: name, each } = (entry ?? {}) as Entry;
   const isComputed = typeof name === "string" && each === undefined && /^\{[{%].*\}\s*$/su.test(name);
   return isComputed ? { ...(entry as Entry), package: [name] } : entry;
 }
 
-/** The place in the file for a path into these `resources`, as they were written. */
+/** Leads a path back to what the author wrote: `each` becomes `package` again where that was a list. */
 export function writtenPath(path: Path, resources: readonly unknown[]): Path {
   const [section, at, key] = path;
   const isOfList = section === "resources" && key === "each" && typeof at === "number" && isList(resources[at]);

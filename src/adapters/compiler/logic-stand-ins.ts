@@ -1,7 +1,8 @@
 /**
- * While Liquid works on a field or value, a fact or secret in a text is a "stand-in": its name between two
- * noncharacters. It may be moved about freely, and becomes `{{ name }}` again afterwards. A test of a fact splits the
- * resource into cases, and a filter that changes a secret makes a new secret.
+ * Lets Liquid evaluate a field or variable at the publish although it uses facts, which are not known yet, or secrets,
+ * which have to stay recognizable. Each is replaced by a "stand-in": its name between two Unicode noncharacters. Liquid
+ * may move a stand-in about like any text, and afterwards it becomes `{{ name }}` again. A test of a fact splits the
+ * resource into cases (fact-cases.ts), and a filter that changes a secret makes a new secret.
  */
 import { toValue } from "liquidjs";
 import { textsOf } from "../../core/kernel/text.ts";
@@ -22,7 +23,7 @@ export function standIn(name: string): string {
   return `\ufdd4${name}\ufdd5`;
 }
 
-/** The text as a resource has it. */
+/** Turns the stand-ins in a result back into `{{ name }}`, and escapes all other braces. */
 export function withPlaceholders(text: string): string {
   return escapeBraces(text).replace(standIns, "{{ $1 }}");
 }
@@ -36,12 +37,13 @@ function namesWithin(value: unknown): string[] {
 const isFact = (name: string): boolean => name.startsWith("envoy.");
 const hasStandIn = (value: unknown): value is string => typeof value === "string" && value.includes("\ufdd4");
 
-/** The filters that do not look into texts, or only through a test. The second sort does so unless it gets a list. */
-const moving =
+/** The filters that only move texts about, or look at them through a test. A stand-in can pass through these. */
+const movingFilters =
   "for append prepend default join concat compact map where reject bool ternary keys values combine flatten difference";
-const movingItems = "first last reverse size slice";
+/** The filters that only move the items of a list, but look into a text. */
+const listMovingFilters = "first last reverse size slice";
 /** The filters whose first argument is a key of the items. */
-const keyed = ["map", "where", "reject"];
+const keyedFilters = ["map", "where", "reject"];
 const useTemplate =
   "compare it, look it up in a map, or use the result only in the content of a file with `template: true`";
 
@@ -66,7 +68,7 @@ export class PublishStandIns implements StandIns {
     if (!hasStandIn(left) && !hasStandIn(right)) return undefined;
     const [name = ""] = namesWithin([left]);
     const isWholeFact = isFact(name) && left === standIn(name);
-    if (type === "truth") return isWholeFact ? this.#holds(name) : isTrue(this.#opened(left));
+    if (type === "truth") return isWholeFact ? this.#holds(name) : isTrue(this.#withSecretValues(left));
     if (type === "==" && [left, right].some((one) => (toValue(one) ?? "") === "")) {
       // An empty secret has no stand-in, and only a list among the facts can be empty.
       const list = namesWithin([left, right].filter(hasStandIn)).find((one) => typeOfFact(one) === "list");
@@ -92,10 +94,10 @@ export class PublishStandIns implements StandIns {
   }
 
   filter(name: string, apply: Apply, written: readonly unknown[]): unknown {
-    const given = keyed.includes(name) ? this.#withKey(written) : written;
+    const given = keyedFilters.includes(name) ? this.#withKey(written) : written;
     const [value, ...args] = given;
     const isAmong = (names: string): boolean => names.split(" ").includes(name);
-    const isMoved = isAmong(moving) || (isAmong(movingItems) && typeof value === "object");
+    const isMoved = isAmong(movingFilters) || (isAmong(listMovingFilters) && typeof value === "object");
     const looksAt = name === "sort" || name === "uniq" ? keysOf(value, args[0]) : given;
     const names = isMoved ? [] : namesWithin(looksAt);
     // A fact has no quote and no line break (FA-101), so these filters leave it as it is.
@@ -106,7 +108,7 @@ export class PublishStandIns implements StandIns {
     if (fact !== undefined) throw new Error(`${name} needs ${fact}, which only the machine knows; ${useTemplate}`);
     const secret = names.find((one) => !isFact(one));
     if (secret === undefined) return apply(value, ...args);
-    const [open, ...rest] = this.#opened(given);
+    const [open, ...rest] = this.#withSecretValues(given);
     const result = apply(open, ...rest);
     if (result === "") return result;
     if (isScalar(result) && !hasStandIn(result)) return standIn(this.#secrets.derive(secret, String(result)));
@@ -121,7 +123,7 @@ export class PublishStandIns implements StandIns {
   }
 
   /** The value with its secrets in the place of their stand-ins. */
-  #opened<T>(value: T): T {
+  #withSecretValues<T>(value: T): T {
     return fillAll(value, (text) =>
       text.replace(standIns, (whole, one: string) => (isFact(one) ? whole : this.#secrets.valueOf(one))),
     );

@@ -1,6 +1,7 @@
 /**
- * "Logic" is all Liquid in a field or value that is more than a variable with a default: filters, tags, comparisons and
- * look-ups. In a crate of edition 2 the publish works it out, so bolts and agents get plain resources.
+ * Recognizes and parses the "logic" in a field or variable: any Liquid that is more than a variable with a default,
+ * such as filters, tags, comparisons and look-ups. In a crate of edition 2 the publish evaluates it (compute.ts), so
+ * bolts and agents get plain resources.
  */
 import { memoizedByText } from "../../core/kernel/collections.ts";
 import { restOfTag, Template, TemplateFault } from "../template/template.ts";
@@ -12,21 +13,25 @@ export const reference: RegExp =
 /** Neither `${x%}` of the shell nor `%{%d}t` of Apache begins a tag. */
 const tagStart = String.raw`-?\s*(?:#|[a-z]{2,}[\s%-])`;
 const anyLogic = new RegExp(String.raw`\{\{|\{%${tagStart}`, "u");
-/** With the templates of Go, as in `{{.Name}}` and `{{ $labels.job }}`, these braces are text. */
+/**
+ * Matches the braces that are plain text: the escape `{{{{`, Go templates such as `{{.Name}}`, and a `{%` that begins
+ * no tag.
+ */
 const otherBraces = new RegExp(String.raw`\{\{\{\{|\{\{(?=-?\s*[.$])|\{%(?!${tagStart})`, "gu");
+/** Hides from Liquid a `{%` that begins no tag. `withPercents` puts it back. */
 export const hiddenPercent = "{\ufdd6";
 
 export function hasLogic(text: string): boolean {
   if (!text.includes("{")) return false;
-  const isMore = (whole: string): boolean =>
+  const isMoreThanVariable = (whole: string): boolean =>
     /\.(?:size|first|last)\b|\w\[|^\{\{\s*(?:true|false|omit)\s*\}/u.test(whole);
-  return anyLogic.test(text.replace(reference, (whole) => (isMore(whole) ? whole : " ")));
+  return anyLogic.test(text.replace(reference, (whole) => (isMoreThanVariable(whole) ? whole : " ")));
 }
 
 /** The value of `omit`, which leaves a field or an item out. */
 export const omitted = "\ufdd7";
 
-/** Liquid has no way to write these values. */
+/** The values that Liquid has no literal for, by the names under which it is given them. */
 export const ownValues: Readonly<Record<string, unknown>> = { omit: omitted, _list: [], _map: {} };
 
 export interface Logic {

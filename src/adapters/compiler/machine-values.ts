@@ -1,6 +1,7 @@
 /**
- * Gives a template the variables that no bolt could fill in. The publish works out most of them. One that computes with a
- * fact is left to the machine: its formula goes into a "prelude" before the template, which agents render as a part of it.
+ * Provides a template with the variables that a bolt could not fill in, such as those that use other variables. The
+ * publish evaluates most of them. One that computes with a fact is left to the machine: its formula goes into a
+ * "prelude", which is put before the template and rendered with it.
  *
  *   cache: "{{ envoy.memory_mb | divided_by: 4 }}"   -->   {% assign cache = envoy.memory_mb | divided_by: 4 %}
  *
@@ -37,7 +38,7 @@ const ownFormulas = { omit: '""', _list: emptyList, _map: emptyList };
 /** The complaints of logic that has met the stand-in of a fact or secret, and needs its value. */
 const needsMachine = /^This cannot be worked out: .*(?:`template: true`|only the machine|can pick only|a range)/su;
 
-/** All methods throw `ValueFault`. */
+/** Collects the values (`bound`) and the prelude of one template. Its methods may throw `ValueFault`. */
 export class TemplateValues {
   readonly bound: Map<string, Packed> = new Map();
   prelude = "";
@@ -51,7 +52,10 @@ export class TemplateValues {
     this.#scope = scope;
   }
 
-  /** Takes care of a name that the template uses. */
+  /**
+   * Provides a name that the template uses, as a value in `bound` or a formula in the prelude, unless a bolt can fill
+   * it in.
+   */
   provide(name: string, item?: Value): void {
     const scope = this.#scope;
     const isItem = item !== undefined && isItemName(name);

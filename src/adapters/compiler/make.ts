@@ -52,6 +52,7 @@ export interface Entry extends UsedNames {
   readonly notationOfEach: () => Notation;
 }
 
+/** One resource that was made from an entry. */
 export interface Made {
   readonly resource: Resource;
   /** For a template, the values that no bolt could give it: its item, and variables that use others. */
@@ -63,15 +64,17 @@ export interface Made {
   readonly factCase?: string;
 }
 
-/** What making needs from the policy around the entry. */
+/** What is needed of the rest of the policy in order to make the resources of an entry. */
 export interface Making {
   readonly scope: Scope;
   readonly files: StacksFiles;
-  /** Counts characters that were worked out for no resource. */
+  /** Charges the limit on characters for work that has led to no resource. */
   readonly spend: (characters: number) => void;
   /** The names that a template uses. */
   readonly namesOfTemplate: (resource: Resource) => readonly string[];
-  /** The ids of all that another entry makes, if this is its id as written, such as `package {{ item }}`. */
+  /**
+   * Given the id of another entry as it is written, such as `package {{ item }}`, returns the ids of all its resources.
+   */
   readonly idsOfAll: (written: string) => readonly string[] | undefined;
 }
 
@@ -123,7 +126,10 @@ function originOf({ placeOf, notationOfEach }: Entry, key: string): Origin {
   };
 }
 
-/** The resource for one item, or all that is wrong with it. Values may be wrong where its condition leaves it out. */
+/**
+ * Makes the resource for one item, or returns all that is wrong with it. Wrong values are tolerated where the entry's
+ * condition leaves the resource out; a placeholder is then made in its place.
+ */
 export function make(entry: Entry, item: Value | undefined, making: Making): Made | readonly Fault[] {
   const { written, kind } = entry;
   const { filled, faults } = filledEntry(entry, item, making);
@@ -179,7 +185,10 @@ export function inEachCase(
   if (!areFew) take([{ path: [], message }]);
 }
 
-/** `isAsserted`: the condition is that of an assertion, and so says which machines are spared. */
+/**
+ * The entry that stops the machines for which a map has no key. If `isAsserted`, the condition `when` is that of an
+ * assertion, and so describes the machines that are not stopped.
+ */
 function entryForNoKey(message: string, when: string | undefined, isAsserted: boolean): Written {
   if (when === undefined) return assertionEntry(message, {});
   if (isAsserted) return assertionEntry(message, { when });
@@ -217,7 +226,10 @@ function resourceFor(entry: Entry, filled: Written, item: Value | undefined, mak
   return "kind" in resource ? resource : [withPlaces({ ...resource, path: [key] })];
 }
 
-/** The `whenValues` of an entry's condition: those that no bolt could give it, or else `all`. */
+/**
+ * The `whenValues` for an entry's condition. Unless `all` is set, these are only the values that a bolt could not fill
+ * in: the item, and variables that use others.
+ */
 function testedValues(written: Written, item: Value | undefined, scope: Scope, all: boolean): string[] {
   return [...new Set(namesOfCondition(written))].flatMap((name) => {
     const variable = scope.variableOf(name);
@@ -253,6 +265,7 @@ function isLeftOut(written: Written, item: Value | undefined, scope: Scope): boo
   return !scope.cases.allows({ when, whenValues: [...whenValues, editionEntry] });
 }
 
+/** Runs `work`, and turns a `ValueFault` that it throws into a fault at this path. */
 function attempt<T>(path: Path, work: () => T): T | Fault {
   try {
     return work();
@@ -317,6 +330,7 @@ function inForm(form: Form, value: Value, needsValues: boolean, scope: Scope, wr
   return form.type === "integer" && /^-?\d+$/u.test(text) ? Number(text) : text;
 }
 
+/** Throws if the text uses a value that only the machine knows. */
 function refuseFacts(text: string): void {
   const name = namesIn(text).find(isOfMachine);
   if (name === undefined) return;

@@ -1,6 +1,6 @@
 /**
- * Reads stacks/rollout.vgo, the plan by which a version reaches machines in waves. A plan that cannot work is refused
- * here. Whether it fits the fleet only a server knows, so `fitWarnings` finds the places for what a server has found.
+ * Reads stacks/rollout.vgo, the plan by which a version reaches machines in waves, and refuses a plan that cannot work.
+ * Only a server knows whether a plan fits the fleet; `fitWarnings` turns its findings into warnings with file and line.
  */
 import { z } from "zod";
 import { toMs } from "../../core/kernel/time.ts";
@@ -166,7 +166,7 @@ function patternsIn({ waves = [] }: RolloutFile): { readonly text: string; reado
   });
 }
 
-/** Plans that work, and protect nothing. */
+/** Warns of plans that are valid but protect no machine. */
 function warningsOf({ problemAt }: YamlFile<RolloutFile>, { waves, tolerate }: Plan): Problem[] {
   const warnings: Problem[] = [];
   if (waves.length === 1)

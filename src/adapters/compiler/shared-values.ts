@@ -1,8 +1,8 @@
 /**
- * Shared values: the files of variables/ and secrets/, each a map of names to values that every crate can use. A publish
- * copies a value into the crates that use it, in the place of their own default, so a line (an entry of envoys.vgo) can
- * still give another, and bolts and agents see nothing new. A secret then reaches a machine as any other does: filled
- * into a resource of its catalog.
+ * Gives crates the "shared values": those in the files of variables/ and secrets/, which every crate can use. A publish
+ * copies such a value into each crate that uses it, where it replaces the crate's own default. So a line (an entry of
+ * envoys.vgo) can still override it, and bolts and agents see nothing new. A shared secret reaches a machine like any
+ * other, filled into a resource of its catalog.
  *
  * What a crate uses is known only once its templates and conditions are resolved, and those need the values. So a crate
  * is first given every value whose name stands anywhere in it, and later loses those that it has not used.
@@ -28,7 +28,7 @@ type ProblemAt = (path: Path, complaint: Complaint) => Problem;
 interface SharedValue {
   readonly value: string;
   readonly isSecret: boolean;
-  /** Of its file. */
+  /** Places a problem in the file that defines the value. */
   readonly problemAt: ProblemAt;
 }
 
@@ -131,7 +131,10 @@ export class SharedValues {
     });
   }
 
-  /** Warns of the variables that no crate has kept. A misspelled one leaves a default in force; a secret has none. */
+  /**
+   * Warns of shared variables that no crate uses, since a misspelled one leaves a default in force. Secrets have no
+   * defaults, and so need no warning.
+   */
   unread(crates: ReadonlyMap<string, LoadedCrate>): Problem[] {
     const known = new Set([...crates.values()].flatMap(({ variableNames }) => [...variableNames]));
     const unread = [...this.#values].filter(([name, { isSecret }]) => !isSecret && !known.has(name));
@@ -150,7 +153,10 @@ export class SharedValues {
     });
   }
 
-  /** A shared secret has no default, which a folder that lacks its file would publish without a word. */
+  /**
+   * Refuses a crate's default for a shared secret. A checkout without the secret's file would silently publish the
+   * default.
+   */
   #fallbackProblems({ variables }: Crate, text: string, problemAt: ProblemAt): Problem[] {
     const complaintOf = (name: string): Complaint | null => {
       const shared = this.#values.get(name);
@@ -175,7 +181,10 @@ export class SharedValues {
     return [...ofVariables, ...ofFilters];
   }
 
-  /** If the secret `db.password` went missing beside a map `db`, it would be a missing key, which a template may test. */
+  /**
+   * Refuses a shared secret such as `db.password` beside a variable `db`. If the secret's file were missing, the name
+   * would pass for a missing key of `db`, which a template may test without an error.
+   */
   #keyProblems(names: ReadonlySet<string>, isVariable: (name: string) => boolean): Problem[] {
     return [...names].flatMap((name) => {
       const shared = this.#values.get(name);

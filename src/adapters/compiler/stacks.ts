@@ -88,7 +88,7 @@ export interface StacksRead {
 }
 export type StacksReadResult = StacksRead | { readonly ok: false; readonly problems: readonly Problem[] };
 
-/** The level of the bolts that read a variable which does not pass this test. */
+/** Each pair is a level, and a test of a value's size. A value that fails the test needs bolts of that level. */
 const valueLevels = [
   [6, atMostBytes(65_536)],
   [expansionLevel, atMostBytes(resourceLimits.textBytes)],
@@ -153,7 +153,8 @@ export function readStacks(
     hasMerged: false,
   };
   const addProblem = (path: string, message: string): void => found.add([fileProblem(`${shownAs}/${path}`, message)]);
-  const shown = (all: Iterable<Problem>): readonly Problem[] => read.secrets.hideIn(told([...all]), sources);
+  const shown = (all: Iterable<Problem>): readonly Problem[] =>
+    read.secrets.hideIn(problemsToReport([...all]), sources);
   const refusal = (): StacksReadResult => ({ ok: false, problems: shown(problems.values()) });
   // This order has envoys.d/ before envoys.vgo.
   const sources = [...files].sort((a, b) => compareText(a.path, b.path));
@@ -392,7 +393,7 @@ function unreachedProblem(placed: PlacedLine, earlier: PlacedLine): Problem {
 }
 
 /** The problems to report: the first `problemsMax`, in the order of files and lines. */
-function told(problems: Problem[]): readonly Problem[] {
+function problemsToReport(problems: Problem[]): readonly Problem[] {
   return problems
     .sort((a, b) => compareText(a.file, b.file) || a.line - b.line || a.column - b.column)
     .slice(0, problemsMax);

@@ -21,12 +21,17 @@ export interface StandIn {
 
 export type WithStandIns = StacksReadResult & { readonly standIns: readonly StandIn[] };
 
-/** It has no part of the name, since every piece of a secret is hidden in messages. */
+/**
+ * The made-up value of a secret. It does not contain the name, because every piece of a secret is hidden in messages.
+ */
 function standInValue(name: string): string {
   return `STANDIN${sha256Hex(name, 16)}`;
 }
 
-/** With `named`, no other name gets a stand-in. Without, none does in a folder that has secrets/. */
+/**
+ * Reads the files, with stand-ins for the missing secrets. If some are `named`, only those get one. Otherwise the names
+ * are inferred, but only in a folder without secrets/.
+ */
 export function readWithStandIns(
   files: readonly SourceFile[],
   read: (files: readonly SourceFile[]) => StacksReadResult,

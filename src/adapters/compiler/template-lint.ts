@@ -1,4 +1,7 @@
-/** Finds the tests that a template of edition 1 answers otherwise than a condition or a filter on facts does. */
+/**
+ * Warns of tests in a template of edition 1 that would give another result in a condition (`when`) or in a filter on
+ * facts. In edition 2 all three agree.
+ */
 import { ConditionFault, leavesOf, parseCondition, testsIn, type Test } from "../../core/policy/conditions/grammar.ts";
 import { isOfVersions } from "../../core/policy/conditions/truth.ts";
 import type { Variables } from "../../core/policy/policy.ts";

@@ -1,4 +1,7 @@
-/** Says which names the values and templates of a policy use, so that an expansion knows what depends on a line. */
+/**
+ * Finds the names that variables and templates use. From these, expand.ts can tell which resources depend on the values
+ * of a line.
+ */
 import { memoizedByText } from "../../core/kernel/collections.ts";
 import { unescapeBraces } from "../../core/policy/fill.ts";
 import type { Variables } from "../../core/policy/policy.ts";

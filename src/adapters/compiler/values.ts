@@ -1,5 +1,5 @@
 /**
- * The values of variables for one crate and one line (an entry of envoys.vgo), as a publish works with them.
+ * Evaluates the variables of one crate for one line (an entry of envoys.vgo), during a publish.
  *
  * A variable is "plain" if it is a text that uses no other variable. Bolts fill those in, so a plain variable stays
  * `{{ name }}` here for as long as possible: lines that differ only in it then share their resources, and a secret,
@@ -31,19 +31,21 @@ import { isScalar } from "../template/template-values.ts";
 import { originOfSecret } from "../../core/policy/crate-notes.ts";
 import { required } from "../../core/kernel/assert.ts";
 
-/** `FILE:LINE:COLUMN`. It is found only for a problem, since that parses the file again. */
+/**
+ * Gives the place of a value as `FILE:LINE:COLUMN`. It is called only for a problem, since it parses the file again.
+ */
 export type Place = () => string;
 
-/** `size` is about its length as JSON. */
+/** An evaluated text, list or map. `size` is roughly its length as JSON. */
 export type Value = { readonly size: number; readonly place: Place } & (
   | { readonly type: "text"; readonly text: string; readonly isQuoted: () => boolean }
   | { readonly type: "list"; readonly items: readonly Value[] }
   | { readonly type: "map"; readonly entries: ReadonlyMap<string, Value> }
 );
 
-/** A crate or a line. */
+/** Something that defines variables: a crate or a line. */
 export interface Owner {
-  /** Those of a crate grow by the secrets that filters make. */
+  /** A crate's variables grow during the work, because a filter on a secret makes a new secret. */
   readonly variables: Map<string, string>;
   readonly placeOf: (path: Path) => string;
   readonly notationOf: (name: string) => Notation;
@@ -57,7 +59,7 @@ export interface Origin {
   readonly isInResource?: true | undefined;
 }
 
-/** What keeps a value from being found. */
+/** Thrown when a value cannot be evaluated. */
 export class ValueFault extends Error {
   override readonly name: string = "ValueFault";
   readonly complaint: Complaint;
@@ -74,9 +76,10 @@ const plainName = /^[a-z][a-z0-9_.]*$/u;
 /** As a default, this word leaves a field or an item of a list out. */
 const omit = "omit";
 const sizeMax = resourceLimits.contentBytes;
-/** The name of a variable has fewer characters than this, so it has fewer steps too. */
+/** The most parts between dots that the name of a variable can have, since it has fewer characters than this. */
 const stepsMax = 64;
 
+/** One use of a variable in a text. `whole` includes the braces, and `fallback` is what follows `| default:`. */
 export interface Reference {
   readonly whole: string;
   readonly name: string;
@@ -100,6 +103,7 @@ export function isSimple({ name, fallback }: Reference): boolean {
   return fallback === undefined && plainName.test(name);
 }
 
+/** Whether only the machine knows the value of this name. */
 export function isOfMachine(name: string): boolean {
   return name.startsWith("envoy.");
 }
@@ -115,16 +119,16 @@ export function namesInText(text: string, edition: Edition): readonly string[] {
 export interface Reading {
   /** The other variables that it uses. */
   readonly names: readonly string[];
-  /** It needs their very values. */
+  /** Whether it needs their values at the publish, because it has logic or a default. */
   readonly isComputed: boolean;
-  /** A bolt could not pass it on as it is. */
+  /** Whether it is computed or uses other variables, so that a bolt could not pass it on as it is. */
   readonly isComposed: boolean;
   readonly isPlain: boolean;
 }
 
 export type Reader = (name: string, value: string) => Reading;
 
-/** A secret is never logic, whatever characters it has. */
+/** Makes the `Reader` for a crate of this edition. A secret is never read as logic, whatever characters it has. */
 export function readerOf(edition: Edition, secrets: ReadonlySet<string>): Reader {
   const second = memoizedByText(1_000, (value) => {
     const texts = textsOf(plainValue(value));
@@ -163,8 +167,10 @@ interface Missing {
   readonly fault: (() => Complaint) | null;
 }
 
-/** The value of a variable that is not plain. `chain` counts the longest row of such variables that it goes through. */
-interface Worked {
+/**
+ * The value of a variable that is not plain. `chain` is the length of the longest chain of such variables behind it.
+ */
+interface Evaluated {
   readonly value: Value | undefined;
   readonly chain: number;
 }
@@ -178,34 +184,37 @@ export interface CrateValues {
   readonly secrets: ReadonlySet<string>;
   /** The variables that the value of this one may lead to, and itself. */
   readonly reachOf: (name: string) => ReadonlySet<string>;
-  /** The values that no variable of their line has had a part in. */
-  readonly usual: Map<string, Worked>;
+  /** A cache of the values that depend on no variable of their line, and so are the same for many lines. */
+  readonly usual: Map<string, Evaluated>;
   /** Counts the characters or steps of a value that was worked out, and throws when they are too many. */
   readonly spend: (count: number, what?: "steps") => void;
   /** Ends the whole expansion with this problem. */
   readonly stop: (message: string) => never;
 }
 
+/**
+ * Evaluates names and texts with the variables of one line and one crate. The line's variables override the crate's.
+ */
 export class Scope {
   /** Whether a variable that is not plain has been put in. */
   hasExpanded = false;
   readonly cases: FactCases = new FactCases();
   readonly #owners: readonly Owner[];
-  readonly #ofCrate: CrateValues;
-  readonly #values = new Map<string, Worked>();
+  readonly #crateValues: CrateValues;
+  readonly #values = new Map<string, Evaluated>();
   /** The longest `chain` among what the last of the pending variables has used so far. */
   #chain = 0;
   /** The variables whose values are being worked out, each of which uses the next. */
   readonly #pending: string[] = [];
 
   /** `owners`: the line, if there is one, and then the crate. */
-  constructor(owners: readonly Owner[], ofCrate: CrateValues) {
+  constructor(owners: readonly Owner[], crateValues: CrateValues) {
     this.#owners = owners;
-    this.#ofCrate = ofCrate;
+    this.#crateValues = crateValues;
   }
 
   get edition(): Edition {
-    return this.#ofCrate.edition;
+    return this.#crateValues.edition;
   }
 
   /** The variable that a name such as `db.port` begins with. */
@@ -215,7 +224,7 @@ export class Scope {
 
   /** Whether the value of this variable uses others, so that a bolt could not pass it on as it is. */
   isComposed(variable: string): boolean {
-    return this.#ofCrate.read(variable, this.#written(variable)).isComposed;
+    return this.#crateValues.read(variable, this.#written(variable)).isComposed;
   }
 
   /** The value of a variable as it was written, and where. */
@@ -294,7 +303,7 @@ export class Scope {
       if (isOfMachine(name)) return undefined;
       const value = this.#ownerOf(name)?.variables.get(name);
       if (value === undefined) throw new ValueFault(this.#unknown(name));
-      if (this.#ofCrate.secrets.has(name))
+      if (this.#crateValues.secrets.has(name))
         throw new ValueFault({
           message: "Runs would show this secret here; use a variable.",
           value: `{{ ${originOfSecret(name)} }}`,
@@ -330,7 +339,7 @@ export class Scope {
       size -= whole.length;
       return value.text;
     });
-    return textValue(text, place, () => namesIn(text).some((name) => this.#ofCrate.secrets.has(name)));
+    return textValue(text, place, () => namesIn(text).some((name) => this.#crateValues.secrets.has(name)));
   }
 
   #written(name: string): string {
@@ -351,10 +360,10 @@ export class Scope {
       },
       entriesOf: (variable) => (item !== undefined && isItemName(variable) ? undefined : this.#entriesOf(variable)),
       valueOf: (secret) => unescapeBraces(this.#written(secret)),
-      derive: (from, value) => this.#ofCrate.derive(from, escapeBraces(value)),
+      derive: (from, value) => this.#crateValues.derive(from, escapeBraces(value)),
       unknown: (name) => this.#unknown(name),
-      stop: this.#ofCrate.stop,
-      spend: (steps) => this.#ofCrate.spend(steps, "steps"),
+      stop: this.#crateValues.stop,
+      spend: (steps) => this.#crateValues.spend(steps, "steps"),
     });
     if (!("result" in found))
       throw new ValueFault(
@@ -375,7 +384,7 @@ export class Scope {
     const map = plainValue(this.#written(name));
     if (typeof map === "string" || isList(map)) return undefined;
     this.hasExpanded = true;
-    this.#ofCrate.spend(this.#written(name).length);
+    this.#crateValues.spend(this.#written(name).length);
     const entry = (key: string, inner: VariableValue, at: number): unknown => {
       const notations = new Map(partsOf(owner.notationOf(name)) as readonly (readonly [number, Notation])[]);
       const { value, chain } = this.#workOut(name, packValue({ [key]: inner }), {
@@ -391,7 +400,7 @@ export class Scope {
   #mayTestFacts(name: string): boolean {
     const reached = new Set([name]);
     for (const one of reached) {
-      const { names, isComputed } = this.#ofCrate.read(one, this.#written(one));
+      const { names, isComputed } = this.#crateValues.read(one, this.#written(one));
       if (isComputed && /envoy\.\w+\b(?!\s*\}\})/u.test(this.#written(one))) return true;
       for (const used of names) reached.add(this.variableOf(used) ?? name);
     }
@@ -403,7 +412,7 @@ export class Scope {
     const { value: text, notation } = packed(value);
     const open = (name: string): string => {
       if (this.#ownerOf(name) === undefined && !isOfMachine(name)) throw new ValueFault(this.#unknown(name));
-      const isHidden = isOfMachine(name) || (this.#ofCrate.secrets.has(name) && this.#written(name) !== "");
+      const isHidden = isOfMachine(name) || (this.#crateValues.secrets.has(name) && this.#written(name) !== "");
       return isHidden ? standIn(name) : fillText(this.#written(name), standIn);
     };
     return unpackValue(unescapeBraces(fillText(text, open)), notation);
@@ -456,17 +465,17 @@ export class Scope {
     const written = owner?.variables.get(name);
     if (owner === undefined || written === undefined) return undefined;
     const placeOf = (path: Path): string =>
-      owner.placeOf([this.#ofCrate.secrets.has(name) ? "secrets" : "variables", name, ...path]);
-    if (this.#ofCrate.read(name, written).isPlain)
+      owner.placeOf([this.#crateValues.secrets.has(name) ? "secrets" : "variables", name, ...path]);
+    if (this.#crateValues.read(name, written).isPlain)
       return textValue(
         `{{ ${name} }}`,
         () => placeOf([]),
-        () => this.#ofCrate.secrets.has(name),
+        () => this.#crateValues.secrets.has(name),
       );
     this.hasExpanded = true;
     let notation: Notation | undefined;
     const origin = { placeOf, notation: (): Notation => (notation ??= owner.notationOf(name)) };
-    const kept = this.#values.has(name) || this.#isOfLine(name) ? this.#values : this.#ofCrate.usual;
+    const kept = this.#values.has(name) || this.#isOfLine(name) ? this.#values : this.#crateValues.usual;
     const { asked } = this.cases;
     const worked = kept.get(name) ?? this.#workOut(name, written, origin);
     for (const values of asked === this.cases.asked ? [kept, this.#values] : []) values.set(name, worked);
@@ -477,15 +486,15 @@ export class Scope {
 
   /** Whether a variable of the line may have a part in the value of this one. */
   #isOfLine(name: string): boolean {
-    const reached = this.#ofCrate.reachOf(name);
+    const reached = this.#crateValues.reachOf(name);
     return this.#owners.slice(0, -1).some(({ variables }) => [...variables.keys()].some((one) => reached.has(one)));
   }
 
-  #workOut(name: string, written: string, origin: Origin): Worked {
+  #workOut(name: string, written: string, origin: Origin): Evaluated {
     if (this.#pending.includes(name)) throw this.#ring(name, origin.placeOf([]));
     this.#requireShort(1, name, origin);
-    this.#ofCrate.spend(written.length);
-    this.#ofCrate.spend(written.match(/\{\{|["\]}],|\[/gu)?.length ?? 0, "steps");
+    this.#crateValues.spend(written.length);
+    this.#crateValues.spend(written.match(/\{\{|["\]}],|\[/gu)?.length ?? 0, "steps");
     const outer = this.#chain;
     this.#chain = 0;
     this.#pending.push(name);
@@ -493,7 +502,7 @@ export class Scope {
       const value = this.evaluate(plainValue(written), origin);
       // A value that only names a list or map is that one, and no copy of it.
       if (value?.type === "text" || isCollection(written))
-        this.#ofCrate.spend(Math.max(0, (value?.size ?? 0) - written.length));
+        this.#crateValues.spend(Math.max(0, (value?.size ?? 0) - written.length));
       return { value, chain: this.#chain + 1 };
     } finally {
       this.#pending.pop();

@@ -267,7 +267,10 @@ function runningTexts(rollout: RolloutJson): string[] {
 const suspectsText =
   "The failed or silent machines do not halt the rollout so far: their trouble is brief, within the plan's limits, or excused.";
 
-/** Servers of 0.2.0, which give no interval, excuse a refusing machine instead. */
+/**
+ * Says what a resume does to machines that refuse the version. Servers of 0.2.0, known by giving no interval, excuse
+ * such a machine instead, so nothing is said for them.
+ */
 export function retryTexts({ halts, takenBack, checkinMs }: RolloutJson): string[] {
   const isRefused = takenBack !== undefined || halts.some(({ why }) => why === "taken-back");
   return isRefused && checkinMs !== undefined ? [retryText] : [];
@@ -370,7 +373,10 @@ function afterHaltLines({ afterHalt }: RolloutPreviewJson): (readonly [label: st
   ];
 }
 
-/** A server of 0.2.0 has other rules, and says nothing of budgets. */
+/**
+ * Says how the rollout will be judged. That is left out for a server of 0.2.0, which has other rules and names no
+ * budgets.
+ */
 function judgingLines({ hasBudgets, waves }: RolloutPreviewJson): (readonly [label: string, text: string])[] {
   if (hasBudgets === undefined) return [];
   const plan = hasBudgets

@@ -1,4 +1,4 @@
-/** The warning for moves to bolts that do not fetch the runs of the machines that come to them. */
+/** Warns of moves to bolts older than 0.2.0, which do not fetch the runs of the machines that come to them. */
 import type { BoltJson } from "./status-json.ts";
 import { isTooOld } from "../../core/kernel/too-old.ts";
 

@@ -1,7 +1,8 @@
 /**
- * A bolt of 0.1.0 cannot read a version with a plan or another feature of 0.2.0, and serves the last one that it can read.
- * To a machine that has the later version, that is a rollback which nobody has ordered, so the agent refuses it (WV-117).
- * Such a bolt is known by the lack of a stamp. Any other tells by itself whether the machine is ahead of it.
+ * Keeps a bolt of 0.1.0 from taking a machine back to an older version (WV-117). Such a bolt cannot read a version with
+ * a plan or another feature of 0.2.0, and serves the last one that it can read. To a machine that has the later
+ * version, that is a rollback which nobody has ordered, so the agent refuses it. The agent recognizes such a bolt
+ * because it sends no stamp. Any later bolt sees by itself whether the machine is ahead of it.
  */
 import type { VersionStamp, Served } from "../fleet-model/agent.ts";
 import { readStampHead } from "../fleet-model/stamp-head.ts";

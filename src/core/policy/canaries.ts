@@ -1,8 +1,8 @@
 /**
- * Finds the machines that a policy changes, and chooses canaries among them: so many for each change. A change is a
- * crate that a machine gains, loses or gets in another form, or a new value of a variable that one of its crates uses.
- * Where conditions or an expansion give the lines of a crate different resources, each resource that changes is a change
- * of its own, since only some of the crate's machines try it.
+ * Finds the machines that a policy changes, and chooses a number of canaries for each change. A change is a crate that
+ * a machine gains, loses or gets in another form, or a new value of a variable that one of its crates uses. Where
+ * conditions or an expansion give the lines of a crate different resources, each resource that changes is a change of
+ * its own, since only some of the crate's machines try it.
  */
 import { append, compareText, memoized, sameTexts } from "../kernel/collections.ts";
 import { eachInSlices, type Sliced } from "../kernel/slices.ts";
@@ -34,7 +34,7 @@ export interface CanaryCandidate {
   readonly rank: number;
 }
 
-/** The machines that have the same line as each other in both policies. */
+/** The machines that had one line in the old policy and have one line in the new, and so get the same changes. */
 export interface ChangeGroup {
   readonly changes: readonly Change[];
   /** The best of them, by rank. */
@@ -45,7 +45,10 @@ export interface ChangeGroup {
 const comparedMax = { groups: 2_000, resources: 50_000 } as const;
 /** Beyond so many resources in all, the shares that lines have of their crates are not worked out. */
 const sharedMax = 100_000;
-/** A family that changes in more ways, such as a variable with more new values, is a setting of each machine. */
+/**
+ * A family with more variants than this, such as a variable with many new values, is taken for a setting that each
+ * machine has its own value for, and counts as one change.
+ */
 const variantsMax = 8;
 /** The conditions of one crate that count as changes; each is decided for every line. */
 const conditionsMax = 32;
@@ -120,7 +123,9 @@ export class ChangeGroups {
     return isNewList ? [...changes, { name: "the list of crates", variant: kept.join() }] : changes;
   }
 
-  /** Null where all lines get the same resources of the crate in both policies, and beyond `sharedMax`. */
+  /**
+   * The line's share of the crate. Null if all lines get the same resources in both policies, or beyond `sharedMax`.
+   */
   #shareOf(old: Crate | undefined, crate: Crate, line: PolicyLine): readonly Given[] | null {
     if (this.#shared.resources >= sharedMax || ![old ?? crate, crate].some(differsByLine)) return null;
     this.#shared.crates++;
@@ -128,7 +133,10 @@ export class ChangeGroups {
     return shareOf(crate, line);
   }
 
-  /** A value is not tried on a line that lacks all resources that use it, unless it decides what the line gets. */
+  /**
+   * The changes for these new values. A line does not try a value if it lacks all resources that use it, unless that
+   * value decides what the line gets.
+   */
   #valueChanges(values: Variables, crate: Crate, share: readonly Given[] | null): readonly Change[] {
     const used = share && new Set(share.flatMap(({ resource }) => namesOfResource(resource)));
     const isTried = (variable: string): boolean =>

@@ -1,4 +1,4 @@
-/** The old and new text of each changed line, crate and resource, for a diff. Secrets are hidden in both. */
+/** Gives the old and the new text of each changed line, crate and resource, for a diff. Secrets are hidden in both. */
 import { memoized } from "../kernel/collections.ts";
 import { decodeUtf8 } from "../kernel/utf8.ts";
 import { atOnce, eachInSlices, type Sliced } from "../kernel/slices.ts";

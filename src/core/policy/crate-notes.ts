@@ -1,7 +1,7 @@
 /**
- * A publish resolves layers, `requires` and shared values into plain lines and crates. So that people can still be told
- * where something came from, it leaves notes among their variables, which every release stores and none fills in. No
- * variable of an operator begins with `envoy.`.
+ * Records where the crates and values of a policy came from. A publish resolves layers, `requires` and shared values
+ * into plain lines and crates, which loses their origin. So it leaves "notes" among their variables, which every
+ * release stores and none fills in. Their names begin with `envoy.`, as no variable of an operator can.
  */
 import type { Crate, PolicyLine } from "./policy.ts";
 

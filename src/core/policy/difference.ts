@@ -1,4 +1,4 @@
-/** The differences between two policies by name: lines, crates, their resources, and files. */
+/** Lists by name what differs between two policies: lines, crates, their resources, and files. */
 import { append, memoized, sameTexts } from "../kernel/collections.ts";
 import { atOnce, eachInSlices, memoizedInSlices, type Sliced } from "../kernel/slices.ts";
 import { encodeCatalog } from "./codec.ts";
@@ -55,7 +55,9 @@ export function changesWithPlan(before: Policy | null, after: Policy): PolicyCha
   return [...allChanges(before, after), ...ofPlan.map((change) => (isDefault ? { ...change, isDefault } : change))];
 }
 
-/** The default plan of 0.2.0 was strict. */
+/**
+ * Whether the policy has the default plan, and no rollout.vgo. The default plan of 0.2.0, which was strict, counts too.
+ */
 function hasDefaultPlan({ plan, sources }: Policy): boolean {
   if (plan?.tolerate.amount !== 0 || sources.some(({ path }) => path === planPath)) return false;
   return planText({ ...plan, tolerate: defaultPlan.tolerate }) === planText(defaultPlan);

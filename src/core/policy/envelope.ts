@@ -1,8 +1,8 @@
 /**
- * The envelope of a policy that uses something newer than the first release (SK-6). The envelope is itself a policy
- * that an old bolt can decode but finds invalid, with an error that tells the operator to upgrade. That bolt keeps
- * serving its last valid policy and still relays the bytes. The real policy is a source file of the envelope, as
- * Latin-1 text.
+ * Keeps old bolts from serving a policy that uses something newer than the first release (SK-6). Such a policy is
+ * wrapped in an "envelope": another policy, which an old bolt can decode but finds invalid, with an error that tells
+ * the operator to upgrade. That bolt keeps serving its last valid policy and still relays the bytes. The real policy is
+ * a source file of the envelope, as Latin-1 text.
  */
 import { Malformed } from "../kernel/bytes.ts";
 import { softwareLevel, versionOfLevel } from "../kernel/software-version.ts";

@@ -1,7 +1,8 @@
 /**
- * A publish "expands" a crate: it makes a resource for each item of `each`, and puts in the variables that a bolt could
- * not fill into a text. Lines may give these variables different values, so an expanded crate holds the resources of
- * all its lines, and says which line gets which:
+ * Finds the resources that a line (an entry of envoys.vgo) gets from an expanded crate. A publish "expands" a crate by
+ * making a resource for each item of `each`, and by putting in the variables that a bolt could not fill into a text.
+ * Lines may give these variables different values, so an expanded crate holds the resources of all its lines, and says
+ * which line gets which:
  *
  *   resources    [ a  b  c | b1  b2 ]     the first three are `usual`
  *   selection    web1: at 1, removes 1, adds 3 and 4        so web1 gets a, b1, b2, c

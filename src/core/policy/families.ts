@@ -1,4 +1,4 @@
-/** The families of distributions, by the words that `ID` and `ID_LIKE` of an os-release file have. */
+/** Finds the family of a distribution from the words in `ID` and `ID_LIKE` of its os-release file. */
 
 export const familyMembers: Readonly<Record<string, readonly string[]>> = {
   debian: ["debian", "ubuntu", "raspbian"],

@@ -1,5 +1,6 @@
 /**
- * The files of stacks/files that a policy uses. It names them by digest and size; their bytes are sent separately.
+ * Lists and bounds the files in stacks/files that a policy uses. A policy names each file by its digest and size, and
+ * the bytes are sent separately.
  */
 import type { Policy } from "./policy.ts";
 import { resourceLimits } from "./resource-limits.ts";

@@ -1,6 +1,6 @@
 /**
- * Grants are what a `user` resource gives to its account: membership of a group, and authorized keys. They stay on a
- * machine when the policy stops naming them, so a publish reports them like resources that were dropped.
+ * Finds the "grants" of a `user` resource: its memberships of groups, and its authorized keys. They stay on a machine
+ * when the policy stops naming them, so a publish reports them like resources that were dropped.
  */
 import { quoted } from "../kernel/text.ts";
 import type { Resource } from "./resource.ts";

@@ -1,7 +1,7 @@
 /**
- * Dropping a resource from a policy does not undo it: the file or package stays on the machines until a declaration
- * removes it. Only cron jobs are removed by agents, after a while. So that a publish can warn of this, this file finds
- * the resources that machines get from the old policy and not from the new one, and the YAML that would remove each.
+ * Finds the resources that machines get from the old policy and not from the new one, and the YAML that would remove
+ * each, so that a publish can warn of them. Dropping a resource from a policy does not undo it: the file or package
+ * stays on the machines until a declaration removes it. Only cron jobs are removed by agents, after a while.
  *
  * A "line" of a policy gives crates and variables to the hostnames that match it. A "grant" is a group membership or
  * the SSH keys of a user (grants.ts). Grants are reported separately, unless the whole account is reported.

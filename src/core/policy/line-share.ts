@@ -1,4 +1,7 @@
-/** A line's share of a crate: the resources that its values select, in a form that is quick to compare. */
+/**
+ * Finds the resources of a crate that one line (an entry of envoys.vgo) gets with its values. These are called the
+ * line's "share" of the crate. Each comes with a text by which it can be compared quickly.
+ */
 import { memoized } from "../kernel/collections.ts";
 import { sha256Hex } from "../kernel/digest.ts";
 import { isWantedWith, withoutCondition } from "./conditions/selection.ts";
@@ -9,7 +12,7 @@ import type { Resource } from "./resource.ts";
 
 export interface Given {
   readonly resource: Resource;
-  /** Whether the expansion of the crate keeps it from some lines. */
+  /** Whether the crate's expansion gives it to only some of the lines. */
   readonly isSelected: boolean;
   /** Equal for two resources only if they are the same with their values filled in. It may hold a secret. */
   readonly identity: string;

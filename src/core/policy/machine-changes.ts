@@ -1,6 +1,6 @@
 /**
- * What one machine gets differently from two policies: its line, its resources with its own values filled in, and their
- * source files. Secrets are hidden. A template is given with the values that it uses, since only agents render it.
+ * Compares what one machine gets from two policies: its line, its resources with its own values filled in, and their
+ * source files. Secrets are hidden. A template is shown with the values that it uses, since only agents render it.
  */
 import { append } from "../kernel/collections.ts";
 import type { Hostname } from "../pattern/hostname.ts";

@@ -1,4 +1,4 @@
-/** The part of a policy that makes the catalog of one machine, as a policy of its own. */
+/** Cuts a policy down to the part from which the catalog of one machine is made. The result is itself a policy. */
 import { isWantedWith } from "./conditions/selection.ts";
 import { resourcesFor } from "./expansion.ts";
 import { cratesByName } from "./live.ts";

@@ -1,4 +1,4 @@
-/** What a person is told of a plan before it is published: its text for a diff, and how it fits the fleet. */
+/** Describes a rollout plan before it is published: writes it as text for a diff, and checks how it fits the fleet. */
 import { sliceEnds, type Sliced } from "../kernel/slices.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import { LineTable } from "./line-table.ts";

@@ -1,8 +1,8 @@
 /**
- * After a rollback, an operator's files may still contain the faulty change, and the next publish would bring it back.
- * This file finds the changes of the withdrawn (rolled back) version that a new policy contains (PO-30). Policies are
- * compared part by part: resources, variables, lines, and the orders of lines and resources. A "line" of a policy gives
- * crates and variables to the hostnames that match its pattern.
+ * Finds the changes of a withdrawn (rolled back) version that a new policy contains (PO-30). After a rollback, an
+ * operator's files may still have the faulty change, and the next publish would bring it back. Policies are compared
+ * part by part: resources, variables, lines, and the orders of lines and resources. A "line" of a policy gives crates
+ * and variables to the hostnames that match its pattern.
  *
  * A change counts as back only when all of it is: every field and line of text that it added is there, and every one
  * that it took out is not. So an edit beside the change does not hide it, and an edit of the change itself counts as

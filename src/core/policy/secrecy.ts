@@ -1,4 +1,4 @@
-/** Finds what an answer that quotes policies must hide: the values of secrets, and private keys. */
+/** Finds what has to be hidden when an answer quotes from policies: the values of secrets, and private keys. */
 import { hasSecrets } from "./codec.ts";
 import { namesIn, namesUsedBy, unescapeBraces } from "./fill.ts";
 import type { Policy } from "./policy.ts";

@@ -1,6 +1,6 @@
 /**
- * The subject of a resource is the thing on a machine that it manages. Resources with different ids may have the same
- * subject, as a file and a line of it do.
+ * Finds the "subject" of a resource: the thing on a machine that it manages. Resources with different ids may have the
+ * same subject, as a file and a line of it do.
  */
 import { isAbsent } from "./merge.ts";
 import { resourceId, fieldOf, kindOf, type Resource } from "./resource.ts";

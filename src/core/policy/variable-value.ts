@@ -1,6 +1,6 @@
 /**
- * Lists and maps as values of variables. Every release stores and fills a variable as one text, so such a value is
- * packed as JSON behind a marker, and only templates unpack it.
+ * Packs lists and maps into the values of variables. Every release stores and fills a variable as one text, so such a
+ * value is written as JSON behind a marker, and is unpacked where its parts are needed.
  *
  * The packed text loses the quotes around numbers and the order of numeric keys. Where a template needs them, they are
  * sent in a second variable, the notation, so that all releases can still read the first.

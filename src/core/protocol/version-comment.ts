@@ -1,6 +1,7 @@
 /**
- * A version records its git commit at the end of its comment, where earlier releases store and relay it unchanged.
- * Answers take the two apart again, so a publisher reads back the message that it gave.
+ * Keeps the git commit of a version at the end of its comment, because earlier releases have no field for it but store
+ * and relay a comment unchanged. `splitComment` takes the two apart again, so a publisher reads back the message it
+ * gave.
  */
 import { utf8Length } from "../kernel/utf8.ts";
 import { rowLimits } from "../roster/row.ts";

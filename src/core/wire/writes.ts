@@ -32,8 +32,8 @@ const kinds = [
 ] as const;
 
 /**
- * `forget` travels as a setting of this name. A standby may go back to 0.2.0 while such writes wait for it, and must not
- * stop at them.
+ * For the sake of 0.2.0, the write `forget` travels as a setting of this name. A standby may go back to that release
+ * while such writes wait for it, and must not stop at them.
  */
 const forgetSetting = settingNames.forget;
 

@@ -1,4 +1,4 @@
-/** Finds the names that nothing reads: variables of a crate, and keys of the items of `each`. They only warn. */
+/** Warns of names that nothing reads: variables of a crate, and keys of the items of `each`. */
 import { memoized } from "../../../core/kernel/collections.ts";
 import { closestWord, textsOf } from "../../../core/kernel/text.ts";
 import { isMadeName, noteOf } from "../../../core/policy/crate-notes.ts";
@@ -18,7 +18,10 @@ interface ReadStacks {
   readonly itemKeys: ReadonlyMap<Written, ReadonlyMap<string, Place>>;
 }
 
-/** An entry, or the variable of this `name`, by what stands in its braces, its condition and its template. */
+/**
+ * Something that may read variables: an entry, or the variable `name`. `code` is all that stands in its braces, its
+ * condition and its template.
+ */
 interface Reader {
   readonly name?: string;
   readonly code: string;

@@ -1,4 +1,7 @@
-/** Warns of `{{ own or usual }}`, which gives one of the values in Jinja, and true or false here. Truths may be joined so. */
+/**
+ * Warns of `{{ a or b }}`, which gives one of the two values in Jinja, but true or false in Liquid. There is no warning
+ * if all operands are booleans, because the result is then the same.
+ */
 import { memoizedByText } from "../../../core/kernel/collections.ts";
 import { textsOf } from "../../../core/kernel/text.ts";
 import { typeOfFact } from "../../../core/policy/conditions/truth.ts";
@@ -19,16 +22,19 @@ import { verbatim } from "./templates.ts";
 const message =
   "`or` and `and` give true or false, never one of their values. Write {{ a | default: b }} for the first value that " +
   "is not empty, or {% if a or b %}true{% else %}false{% endif %} if the truth is meant.";
-const joint = /\s(?:or|and)\s/u;
+const andOr = /\s(?:or|and)\s/u;
 const comparison = /[=<>]|\scontains\s|^not\s/u;
-const asTruth = String.raw`\s*\|\s*(?:bool|ternary)\b`;
+const booleanFilter = String.raw`\s*\|\s*(?:bool|ternary)\b`;
 const expressions = /\{\{-?((?:(?!\{\{).)*?)-?\}\}|\{%-?\s*assign\s+([\w-]+)\s*=([^%]*?)-?%\}/gsu;
-/** How many variables are followed to find out whether one is a truth. */
+/** How many variables are followed to find out whether one is a boolean. */
 const depthMax = 3;
 
-/** The places in a Liquid text. `variables`: all values that it may get. */
+/**
+ * Finds the places in a Liquid text that print the result of `and` or `or`. `variables` gives all values that it may
+ * get.
+ */
 export function printedTests(text: string, variables: () => Variables): (Place & { readonly message: string })[] {
-  if (!joint.test(text)) return [];
+  if (!andOr.test(text)) return [];
   const code = text.replaceAll("{{{{", "    ").replace(verbatim, (part) => part.replace(/[^\n]/gu, " "));
   const all = [...code.matchAll(expressions)];
   const assigned = all.flatMap(([, , name, value = ""]) =>
@@ -37,26 +43,26 @@ export function printedTests(text: string, variables: () => Variables): (Place &
   return all.flatMap(({ 1: printed, 2: name, 3: value = "", index }) => {
     const expression = (printed ?? value).replace(/"[^"]*"|'[^']*'/gu, "''");
     // The templates of Go, whose names begin with a dot or a dollar sign, are text.
-    if (!joint.test(expression) || /^\s*[.$]/u.test(expression) || (name !== undefined && !isPrinted(name, code)))
+    if (!andOr.test(expression) || /^\s*[.$]/u.test(expression) || (name !== undefined && !isPrinted(name, code)))
       return [];
-    if (joinsTruths(expression, [...variables(), ...assigned], depthMax)) return [];
+    if (joinsBooleans(expression, [...variables(), ...assigned], depthMax)) return [];
     const lines = text.slice(0, index).split("\n");
     return { message, line: lines.length, column: (lines.at(-1)?.length ?? 0) + 1 };
   });
 }
 
-function joinsTruths(expression: string, variables: Variables, depth: number): boolean {
-  if (new RegExp(asTruth, "u").test(expression)) return true;
-  const isTruth = (value: string): boolean => {
+function joinsBooleans(expression: string, variables: Variables, depth: number): boolean {
+  if (new RegExp(booleanFilter, "u").test(expression)) return true;
+  const isBoolean = (value: string): boolean => {
     const inner = /^\{\{([^{}]*)\}\}$/u.exec(value.trim())?.[1];
-    if (inner !== undefined) return depth === 0 || joinsTruths(inner, variables, depth - 1);
+    if (inner !== undefined) return depth === 0 || joinsBooleans(inner, variables, depth - 1);
     return value.split(/\{%[^%]*%\}|\s/u).every((word) => word === "" || isSameSwitch(word, word));
   };
-  const operands = (expression.split("|", 1)[0] ?? "").split(joint).map((one) => one.trim());
+  const operands = (expression.split("|", 1)[0] ?? "").split(andOr).map((one) => one.trim());
   return operands.every((operand) => {
     if (comparison.test(operand) || isSameSwitch(operand, operand) || typeOfFact(operand) === "flag") return true;
     const values = valuesOf(operand, variables);
-    return values.length > 0 && values.every(isTruth);
+    return values.length > 0 && values.every(isBoolean);
   });
 }
 
@@ -72,10 +78,10 @@ function valuesOf(name: string, variables: Variables): string[] {
 
 /** Whether the value of a name is used, and not only its truth. */
 function isPrinted(name: string, code: string): boolean {
-  return new RegExp(String.raw`(?:\{\{-?|\{[{%][^{}]*?(?:[:,=]|\sin))\s*${name}\b(?!${asTruth})`, "u").test(code);
+  return new RegExp(String.raw`(?:\{\{-?|\{[{%][^{}]*?(?:[:,=]|\sin))\s*${name}\b(?!${booleanFilter})`, "u").test(code);
 }
 
-/** The same for fields and variables. Those of templates are found where templates are checked. */
+/** Finds such places in the fields and variables of crates. Templates are searched where they are checked. */
 export function printedTestWarnings({ lines, crates, unexpanded, secrets }: ReadStacks): Problem[] {
   return [...unexpanded].flatMap(([name, { entries, edition, problemAt }]) => {
     const loaded = crates.get(name);
@@ -96,7 +102,7 @@ export function printedTestWarnings({ lines, crates, unexpanded, secrets }: Read
     const inValues = (variables: Variables): Path[] =>
       variables.flatMap(([one, value]) => {
         const paths =
-          secrets.names.has(one) || !joint.test(value) ? [] : pathsTo(plainValue(value), ["variables", one], isFaulty);
+          secrets.names.has(one) || !andOr.test(value) ? [] : pathsTo(plainValue(value), ["variables", one], isFaulty);
         return paths.length > 0 && isShown(one) ? paths : [];
       });
     const inFields = entries.flatMap((entry, at) =>

@@ -1,4 +1,6 @@
-/** A reviewer looks for one sort of mistake in resources. review.ts runs all reviewers before a publish. */
+/**
+ * Defines a reviewer, which looks for one sort of mistake in resources. review.ts runs all reviewers before a publish.
+ */
 import type { Resource } from "../../../core/policy/resource.ts";
 import type { Complaint, Path } from "../../yaml/problem.ts";
 import type { StacksFiles } from "../files.ts";

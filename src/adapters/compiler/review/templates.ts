@@ -1,6 +1,4 @@
-/**
- * Reviews templates and their facts before a publish. Each finding may be intended, so these only warn.
- */
+/** Warns of likely mistakes in templates and in their use of facts. Each may be intended, so none stops a publish. */
 import { textsOf } from "../../../core/kernel/text.ts";
 import { namesIn, unescapeBraces } from "../../../core/policy/fill.ts";
 import type { Resource } from "../../../core/policy/resource.ts";

@@ -1,8 +1,10 @@
 /**
- * Names the declarations that conditions leave out, as their author wrote them. Where a field tests a fact, a publish
- * makes one resource for each "case", under the condition `(OWN) and TEST and not TEST`. Nobody wrote the cases of other
- * machines, so they are not named. A catalog does not mark its cases, and its bytes must stay (SK-2). So only the compiler
- * is sure of them, and bolts and agents go by their spelling.
+ * Lists the declarations that conditions leave out on a machine, as their author wrote them.
+ *
+ * Where a field tests a fact, a publish makes one resource for each "case", under a condition of the form `(OWN) and
+ * TEST and not TEST`. The author never wrote the cases of other machines, so they are not listed. A catalog does not
+ * mark its cases, and its encoding cannot change (SK-2). So only the compiler knows them for certain, and bolts and
+ * agents recognize them by the form of their conditions.
  */
 import { assertionOf } from "../assertion.ts";
 import { editionOfCondition } from "../edition.ts";

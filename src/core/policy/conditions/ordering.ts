@@ -1,6 +1,6 @@
 /**
- * The order of numbers and of versions in conditions. Both work on the digits as they are written, so no length of a
- * number loses anything. Each function gives -1, 0 or 1, and null for a text that is not of its form.
+ * Compares numbers and versions in conditions. Both are compared by their digits as written, so even a very long number
+ * loses no precision. Each comparison gives -1, 0 or 1, or null for a text that is not of its form.
  */
 import { compareVersions } from "../facts.ts";
 

@@ -1,7 +1,7 @@
 /**
- * Whether a condition holds. The answer has three values, since a bolt knows the variables of a policy and only the
- * machine knows its facts: true, false, and undefined for "that depends on what is not known here". `off and envoy.x`
- * is false without `envoy.x`.
+ * Decides whether a condition holds. A bolt knows the variables of a policy, but only the machine knows its facts. So
+ * there are three answers: true, false, and undefined for "that depends on something not known here". An unknown part
+ * need not matter: `false and envoy.x` is false whatever `envoy.x` is.
  */
 import { compareUpTo, factOfVariable, facts, type FactType } from "../facts.ts";
 import { isSameSwitch, isTrueText, type VariableValue } from "../variable-value.ts";
@@ -34,7 +34,9 @@ export function truthOf(condition: Condition, ofTest: (test: Test) => Truth): Tr
   return truth;
 }
 
-/** What has no order, such as a release that is `unknown`, is neither less nor greater than anything. */
+/**
+ * Decides a single test. A value without an order, such as the release `unknown`, is neither less nor greater than any.
+ */
 export function truthOfTest(test: Test, lookup: Lookup): Truth {
   if (test.type === "exists") return undefined;
   const left = valueOf(test.left, lookup);

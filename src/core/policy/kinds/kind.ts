@@ -1,8 +1,8 @@
 /**
- * What the declaration of a resource kind says. From it follow the kind's TypeScript type, its encoding and level, its
- * schema in YAML, and how its resources are named, merged and removed. `symlink` in files.ts is a short example of a
- * first kind, `group` in accounts.ts one of a later kind. What a kind does on a machine is the agent's business, in
- * programs/agent/resources/behaviors.ts.
+ * Defines how a kind of resource is declared. From one declaration follow the kind's TypeScript type, its encoding and
+ * level, its schema in YAML, and how its resources are named, merged and removed. `symlink` in files.ts is a short
+ * example of a kind of the first release, and `group` in accounts.ts of a later one. What a kind does on a machine is
+ * up to the agent, in programs/agent/resources/behaviors.ts.
  */
 import type { Field } from "./field.ts";
 import type { common, ensure } from "./shared-fields.ts";

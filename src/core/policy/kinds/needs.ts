@@ -1,4 +1,7 @@
-/** What kinds of resources need of a machine, as far as its facts and the level of its agent show it. */
+/**
+ * Says what a machine lacks for a kind of resource, such as systemd or a package manager, as far as its facts and the
+ * level of its agent show that. Each function returns the missing thing in words, or null.
+ */
 
 export interface Platform {
   readonly system: string;

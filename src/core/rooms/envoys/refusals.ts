@@ -317,6 +317,7 @@ export function movingTo(hostname: Hostname, target: string, wanted: string): Re
 
 export const targetTooOldCode = "TARGET_TOO_OLD";
 
+/** The refusal of a move to a bolt of 0.1-alpha, which cannot take an envoy that has not checked in yet. */
 export function targetTooOld(name: string): Refusal {
   return {
     code: targetTooOldCode,

@@ -193,7 +193,10 @@ export class Journal implements Room<JournalContinuations, JournalState> {
   }
 }
 
-/** Skips entries that only wait to be dropped. An earlier release takes a page of them for the end of the journal. */
+/**
+ * For the sake of earlier releases, skips the entries that only wait to be dropped. Those releases would take a page of
+ * such entries for the end of the journal.
+ */
 function withinKept(query: JournalQuery, head: JournalHead): JournalQuery {
   const after = head.seq - journalLimits.kept;
   return query.isForward && after > (query.after ?? 0) ? { ...query, after } : query;

@@ -1,6 +1,6 @@
 /**
- * Works out the failures of a bolt that cannot tell them itself, from its newest runs: those in the copy at its standby
- * if it is silent, or its own if it is of a release that keeps no series.
+ * Works out the failures of a bolt that is silent, or of an older release that keeps no series of failures. They are
+ * read from its newest runs: a silent bolt's from the copy at its standby, and an older bolt's from that bolt itself.
  *
  *   a copy:         pages of the newest runs that failed --> the same for degraded ones --> earlier runs
  *   an older bolt:  its rows of failed envoys --> pages of failed runs --> the same for degraded ones --> earlier runs

@@ -48,7 +48,9 @@ const envoyPosition: Codec<EnvoyPosition, wire.EnvoyPlace> = codec(wire.EnvoyPla
   envoy: envoyId,
 });
 
-/** The words of a filter. A single one travels in the field that older bolts read, and several in a list. */
+/**
+ * Encodes the words of a filter so that older bolts still read a single one: it has their field, and several a list.
+ */
 function words<Word extends string, Packed extends number>(word: Codec<Word, Packed, number>) {
   const several = list(word, 8);
   return {

@@ -102,8 +102,8 @@ export async function removeByRecoveryKey(
 }
 
 /**
- * A stolen server can pose as an old one to get the key, and `--yes` only confirmed the removal. So the key is sent to
- * a remote server only if a person at a terminal is asked first.
+ * Refuses to send the recovery key to a remote server that seems to run 0.1-alpha, unless a person at a terminal is
+ * asked first. A stolen server can pose as an old one to get the key, and `--yes` only confirmed the removal.
  */
 function requirePersonToAsk({ options, host }: Session): void {
   if (options.server === undefined || (host.canConfirm && options.yes !== true)) return;
@@ -113,7 +113,10 @@ function requirePersonToAsk({ options, host }: Session): void {
   throw new Refused({ code: "BOLT_TOO_OLD", message, next });
 }
 
-/** An old server needs the key even for a dry run, so on a terminal a dry run asks for confirmation too. */
+/**
+ * Removes a bolt at a server of 0.1-alpha, which has to be sent the recovery key. It needs the key even for a dry run,
+ * so on a terminal a dry run asks for confirmation too.
+ */
 async function removeAtOldServer(session: Session, removal: Removal, { seed }: RecoveryKey): Promise<Removed> {
   const { bolt, dryRun } = removal;
   session.note("This server appears to run 0.1-alpha, which has to be sent the recovery key itself.");
@@ -141,6 +144,10 @@ function isOldServer(caught: unknown): boolean {
   return caught instanceof Refused && isTooOld({ atNewRoute: caught.refusal });
 }
 
+/**
+ * Rewords the refusal of a server of 0.1-alpha, which cannot replace the recovery key. Any other error is thrown as it
+ * is.
+ */
 export function explainOldServer(caught: unknown): never {
   if (!isOldServer(caught)) throw caught;
   const message = "This server runs 0.1-alpha, which has to be sent the recovery key and cannot replace it.";

@@ -9,7 +9,7 @@ const reboot = { checkins: 30, leastMs: 60_000, mostMs: 900_000, leastCheckins: 
 /** After its bake, a machine is heard healthy within so many check-in intervals. */
 const proofCheckins = 4;
 
-/** A server of 0.2.0 does not give its interval, but a bake takes at least two. */
+/** The check-in interval, which is estimated for a server of 0.2.0: that gives none, but a bake takes at least two. */
 function checkinMsOf(rollout: RolloutJson | null): number {
   return rollout?.checkinMs ?? Math.min(usualCheckinMs, ...(rollout?.waves ?? []).map(({ bakeMs }) => bakeMs / 2));
 }

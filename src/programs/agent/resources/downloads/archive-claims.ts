@@ -45,10 +45,11 @@ export function claimsFinder(top: string, ctx: ResourceContext): (entry: Unpacke
 }
 
 /**
- * The record of an archive lies among the unpacked files, and should belong to the agent. But under release 0.2.0, a
- * `paths` resource that changed the owner of those files changed that of the record too, so the user `uid` may have edited
- * it. Returns the part that is safe to believe: no attributes, and only entries that belong to that user anyway. Null if
- * the policy does not explain why the record has this owner.
+ * Returns what is safe to believe of an archive's record that release 0.2.0 has given to the user `uid`. The record
+ * lies among the unpacked files, and should belong to the agent. But under that release, a `paths` resource that
+ * changed the owner of those files changed that of the record too, so the user may have edited it. The result has no
+ * attributes, and only entries that belong to that user anyway. Null if the policy does not explain why the record has
+ * this owner.
  */
 export async function believedPart(
   top: string,

@@ -191,7 +191,7 @@ function exceptionsOf({ path, except = [] }: ArchiveResource, { tree }: Resource
   return [...new Set(patterns)].sort();
 }
 
-/** Without `except` it has to stay the text that release 0.2.0 writes and compares. */
+/** The text that identifies an unpacking. Without `except` it has to stay what release 0.2.0 writes and compares. */
 function identityOf(
   { sha256 = "", strip }: ArchiveResource,
   { uid, gid }: WantedRights,
