@@ -33,7 +33,7 @@ export function reachedIn({ scenario, model, checker }: ScenarioRun, covered: Re
       ...pairsIn(scenario),
       ...Array.from(covered, (name) => `mark ${name}`),
       ...Array.from(checker.excused, excuseEntry),
-      ...model.reaches().map(({ harms, harmed, of }) => `reach ${harms} ${harmed} ${of}`),
+      ...checker.reaches().map(({ harms, harmed, of }) => `reach ${harms} ${harmed} ${of}`),
     ]),
   ];
 }

@@ -1,6 +1,6 @@
 /**
- * The premise of the limitation `all-addresses-changed`. It follows when servers get other addresses, and when the
- * other bolts learn of that, to tell a machine that could not know from one that was not told.
+ * Follows when servers get other addresses, and when the other bolts learn of that. This tells a machine that could not
+ * know from one that was not told, which is the premise of the limitation `all-addresses-changed`.
  */
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";

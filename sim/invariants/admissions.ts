@@ -1,13 +1,13 @@
 /**
- * Oracle I3, checked where a row is written: a bolt writes an ADMIT only for an invite that is open. The view discards
- * a second ADMIT of one invite, but by then its joiner has been told that it is a member.
+ * Checks that a bolt writes an ADMIT only for an invite that is open (I3). The view discards a second
+ * ADMIT of one invite, but by then its joiner has been told that it is a member.
  */
+import type { Input } from "../../src/core/bolt/machine.ts";
 import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 import type { Row } from "../../src/core/roster/row.ts";
 import type { SimProcess } from "../world/process.ts";
-import type { Excuse } from "./excuses.ts";
-import type { Finding } from "./roster-checks.ts";
-import type { SimWorld } from "../world/world.ts";
+import type { Oracle, Stage } from "./oracle.ts";
+import { rowsWrittenIn } from "./logs.ts";
 
 interface Invite {
   readonly expiresMs: number;
@@ -19,16 +19,20 @@ interface Invite {
   key: BoltId | null;
 }
 
-export class Admissions {
+export class Admissions implements Oracle {
+  readonly #stage: Stage;
   readonly #invites = new Map<RowId, Invite>();
-  readonly #onExcuse: Excuse | undefined;
 
-  constructor(onExcuse?: Excuse) {
-    this.#onExcuse = onExcuse;
+  constructor(stage: Stage) {
+    this.#stage = stage;
   }
 
-  /** Checks a row that the bolt signed and stored. */
-  onWritten(process: SimProcess, { id, body, wallMs }: Row, { calm, loop }: SimWorld): Finding[] {
+  onInput(server: SimProcess, input: Input): void {
+    if (input.type === "stored") for (const row of rowsWrittenIn(input, server)) this.#onWritten(server, row);
+  }
+
+  #onWritten(process: SimProcess, { id, body, wallMs }: Row): void {
+    const { calm, loop } = this.#stage.world;
     // Names one process: the index of its machine, and its epoch, which changes with every restart.
     const life = `${process.index} ${process.epoch()}`;
     const disk = `${process.index} ${process.disk.restores}`;
@@ -37,20 +41,20 @@ export class Admissions {
       this.#invites.set(id, { expiresMs: body.expiresMs, mintedIn: key === null ? life : null, revoked: null, key });
     }
     const invite = "mint" in body ? this.#invites.get(body.mint) : undefined;
-    if (invite === undefined) return [];
+    if (invite === undefined) return;
     if (body.kind === "revoke") invite.revoked = { disk, by: process, atUs: loop.nowUs };
-    if (body.kind !== "admit") return [];
+    if (body.kind !== "admit") return;
     invite.key ??= body.key;
     const { revoked } = invite;
-    const wrong = (why: string): Finding[] => [["I3", `admitted ${body.name} by an invite that ${why}`]];
+    const wrong = (why: string): void =>
+      this.#stage.fail("I3", process, `admitted ${body.name} by an invite that ${why}`);
     const why = revoked?.disk === disk ? "it had revoked" : whyClosed(invite, body.key, life, wallMs);
     if (why !== null) return wrong(why);
-    if (revoked === null) return [];
+    if (revoked === null) return;
     const areFellows = process.disk.restores === 0 && revoked.by.isServing() && lists(revoked.by, process);
-    if (areFellows && calm.hadTimeToSpread(revoked.atUs))
-      return wrong(`${revoked.by.name} had revoked long before, with no fault between them`);
-    this.#onExcuse?.("invite-revocation-unheard", [process]);
-    return [];
+    const hasHeard = areFellows && calm.hadTimeToSpread(revoked.atUs);
+    if (this.#stage.judges("I3 a revocation had time to spread", hasHeard, "invite-revocation-unheard", [process]))
+      wrong(`${revoked.by.name} had revoked long before, with no fault between them`);
   }
 }
 

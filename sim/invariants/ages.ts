@@ -1,5 +1,5 @@
 /**
- * Oracle I11: no bolt shows a peer's beacon as younger than it is. A receiver cannot know how long a beacon was in
+ * Checks that no bolt shows a peer's beacon as too young (I11). A receiver cannot know how long a beacon was in
  * transit, so that time is allowed for. A relay, which is a bolt that passes on another's beacon, does know how long it
  * held the beacon, and has to say so. The times at which a beacon was signed, relayed and received are taken from the
  * inputs and effects of all bolts, not from their own state. So a relay that understates is found by the ages that
@@ -9,8 +9,7 @@ import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { Beacon, SignedBeacon } from "../../src/core/protocol/fleet.ts";
 import type { SimProcess } from "../world/process.ts";
-import type { Excuse } from "./excuses.ts";
-import type { Finding } from "./roster-checks.ts";
+import type { Oracle, Round, Stage } from "./oracle.ts";
 
 /** The number of beacons of each author whose signing times are kept. */
 const keptPerAuthor = 4_096;
@@ -45,21 +44,22 @@ interface Relayed {
   readonly transitUs: number;
 }
 
-export class Ages {
+export class Ages implements Oracle {
+  readonly #stage: Stage;
   /** The signed beacons of each author, the newest last. */
   readonly #signed = new Map<BoltId, Signed[]>();
   /** The newest beacons that each running process has, by the index of its machine and then by author. */
   readonly #held: { readonly epoch: number; readonly byAuthor: Map<BoltId, Held> }[] = [];
   /** Tolerance for the slowest clock so far, as a share of the age. Any bolt may have relayed a beacon. */
   #slowness = 0;
-  readonly #onExcuse: Excuse | undefined;
 
-  constructor(onExcuse?: Excuse) {
-    this.#onExcuse = onExcuse;
+  constructor(stage: Stage) {
+    this.#stage = stage;
   }
 
-  /** Sees every step of a bolt, and records the beacons that it signs, relays or receives. */
-  watch(process: SimProcess, nowUs: number, input: Input, effects: readonly Effect[]): void {
+  /** Records the beacons that a bolt signs, relays or receives. */
+  onInput(process: SimProcess, input: Input, effects: readonly Effect[]): void {
+    const { nowUs } = this.#stage.world.loop;
     this.#slowness = this.#slownessAt(process);
     for (const effect of effects) {
       if (effect.type === "beacon") this.#sign(effect.beacon, nowUs);
@@ -79,10 +79,18 @@ export class Ages {
     }
   }
 
-  /**
-   * A cheap test whether some age looks too young. `findings` needs the status, which costs a hundred times as much.
-   */
-  isSuspect(process: SimProcess, nowUs: number): boolean {
+  check({ inTurn }: Round): void {
+    const { processes, loop } = this.#stage.world;
+    for (const server of processes)
+      if (server.bolt() !== null && (server === inTurn || this.#isSuspect(server, loop.nowUs))) this.#judge(server);
+  }
+
+  atEnd(): void {
+    for (const server of this.#stage.world.processes) if (server.bolt() !== null) this.#judge(server);
+  }
+
+  /** A cheap test whether some age looks too young. `#judge` needs the status, which costs a hundred times as much. */
+  #isSuspect(process: SimProcess, nowUs: number): boolean {
     for (const [author, held] of this.#heldBy(process)) {
       if (isTooYoung(process.beaconAgeMs(author), held, nowUs, this.#slownessAt(process))) return true;
     }
@@ -90,21 +98,24 @@ export class Ages {
   }
 
   /** Compares the ages that a bolt shows with the signing times. */
-  findings(process: SimProcess, nowUs: number): Finding[] {
-    return (process.status()?.bolts ?? []).flatMap(({ id, name, ageMs }): Finding[] => {
+  #judge(process: SimProcess): void {
+    const { judges, world } = this.#stage;
+    const { nowUs } = world.loop;
+    for (const { id, name, ageMs } of process.status()?.bolts ?? []) {
       const held = id === process.id ? undefined : this.#heldBy(process).get(id);
-      if (held === undefined || !isSame(process.keyring()?.authors.get(id), held.signed)) return [];
+      if (held === undefined || !isSame(process.keyring()?.authors.get(id), held.signed)) continue;
       // A bolt drops the beacon of a removed peer. If that removal is undone, it shows the age of its copy of the fleet.
-      if (process.beaconAgeMs(id) === null) return [];
+      if (process.beaconAgeMs(id) === null) continue;
+      // The time in transit is never held against a bolt, but the verdict says so if an operator would notice it.
       const missingUs = nowUs - held.signed.atUs - 1_000 * (ageMs ?? Infinity);
-      if (Math.min(held.transitUs, missingUs) > longTransitUs) this.#onExcuse?.("heartbeat-delayed", [process]);
-      const isUnderstated = ageMs !== null && ageMs + roundingMs < trueAgeMs(held, nowUs);
-      if (!isTooYoung(ageMs, held, nowUs, this.#slownessAt(process))) {
-        if (isUnderstated) this.#onExcuse?.("slow-clock", [process]);
-        return [];
-      }
-      return [["I11", `shows ${name} ${ageMs.toFixed(0)} ms old, but it is ${trueAgeMs(held, nowUs).toFixed(0)} ms`]];
-    });
+      const isPrompt = Math.min(held.transitUs, missingUs) <= longTransitUs;
+      judges("I11 a heartbeat was not long in transit", isPrompt, "heartbeat-delayed", [process]);
+      if (!isTooYoung(ageMs, held, nowUs, 0)) continue;
+      const isBeyondDrift = isTooYoung(ageMs, held, nowUs, this.#slownessAt(process));
+      const text = `shows ${name} ${ageMs.toFixed(0)} ms old, but it is ${trueAgeMs(held, nowUs).toFixed(0)} ms`;
+      if (judges("I11 no slow clock explains a young age", isBeyondDrift, "slow-clock", [process]))
+        this.#stage.fail("I11", process, text);
+    }
   }
 
   #slownessAt({ clock }: SimProcess): number {

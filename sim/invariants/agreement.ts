@@ -1,5 +1,5 @@
 /**
- * What members that can talk have to agree on in the end (I12). Equal digests are not enough, because a digest covers
+ * Compares what members that can talk have to agree on (I12). Equal digests are not enough, because a digest covers
  * only the rows that count, while a view also reads the others. The lists `undone`, `orphans` and `alarms` are local.
  */
 import { required } from "../../src/core/kernel/assert.ts";
@@ -8,8 +8,8 @@ import type { Roster } from "../../src/core/roster/roster.ts";
 import { rosterGaps } from "../world/names.ts";
 import type { SimProcess } from "../world/process.ts";
 import { ownersOf } from "./owners.ts";
-import type { Finding } from "./roster-checks.ts";
 import type { Violation } from "./violation.ts";
+import type { Finding } from "./oracle.ts";
 
 type Reading = (roster: Roster, hostnames: readonly Hostname[]) => readonly unknown[];
 

@@ -1,19 +1,28 @@
 /**
- * Oracle I9: no queue, map, log or message exceeds its bound. The numbers are repeated here on purpose, so that raising
+ * Checks that no queue, map or log exceeds its bound (I9). The numbers are repeated here on purpose, so that raising
  * a bound in a room takes a second, deliberate change.
  */
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 import type { Roster } from "../../src/core/roster/roster.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
-import type { Finding } from "./roster-checks.ts";
+import { report, type Finding, type Oracle, type Stage } from "./oracle.ts";
 
 const ticketsMax = 65_536;
 const callsMax = 131_072;
 const openMax = 4_096;
 const rowsWaitingMax = 16_384;
-/** The most entries of any list or map in a bolt's state, except rows and envoys, which have bounds of their own. */
-const entriesMax = 65_536;
+
+export function bounds(stage: Stage): Oracle {
+  return {
+    check({ active }) {
+      for (const server of active) {
+        const bolt = server.bolt();
+        if (bolt !== null) report(stage, server, loadFindings(bolt));
+      }
+    },
+  };
+}
 
 /** Finds pending work that exceeds its bounds. It is cheap enough for every periodic check. */
 export function loadFindings(bolt: Bolt): Finding[] {
@@ -38,34 +47,4 @@ export function repeatFindings(roster: Roster, self: BoltId): Finding[] {
   const isRepeat = ({ message: { id, prev } }: SignedRow): boolean =>
     finishedBy(id) !== null && finishedBy(id) === finishedBy(prev);
   return roster.ofAuthor(self).some(isRepeat) ? [["I9", "has written the finish of one rollout twice in a row"]] : [];
-}
-
-/** Finds oversized lists, maps and sets in the rooms' state. An image is a copy, so this runs only at the end. */
-export function stateFindings({ pending: desk, rooms }: ReturnType<Bolt["image"]>): Finding[] {
-  const { entries: envoys, ...fleet } = rooms.envoys;
-  const found: Finding[] = envoys.length > 200_000 ? [["I9", `${envoys.length} envoys on record`]] : [];
-  for (const [room, state] of Object.entries({ desk, ...rooms, fleet })) {
-    addOversized(state, [room], found);
-  }
-  return found;
-}
-
-function addOversized(value: object, path: unknown[], found: Finding[]): void {
-  let size = 0;
-  const visit = (child: unknown, name: unknown): void => {
-    size++;
-    if (!mayGrow(child)) return;
-    path.push(name);
-    addOversized(child, path, found);
-    path.pop();
-  };
-  if (Array.isArray(value) || value instanceof Map || value instanceof Set) {
-    value.forEach(visit);
-    if (size > entriesMax) found.push(["I9", `${path.map(String).join(".")} has ${size} entries`]);
-  } else for (const name of Object.keys(value)) visit((value as Record<string, unknown>)[name], name);
-}
-
-/** Frozen values, such as the rows of fleets, cannot grow; there may be millions of them. */
-function mayGrow(value: unknown): value is object {
-  return typeof value === "object" && value !== null && !(value instanceof Uint8Array) && !Object.isFrozen(value);
 }

@@ -1,6 +1,6 @@
 /**
- * Oracle I16, about the envoy records in a standby's copy of its primary: no bolt serves an agent by such a record, and
- * none acts against one. A takeover does not bring back a machine that the copy records as removed, and the standby
+ * Checks that no bolt serves an agent by a record in a standby's copy of its primary, and that none acts against such a
+ * record (I16). A takeover does not bring back a machine that the copy records as removed, and the standby
  * gives no hostname of the copy to another key. So no bolt without the copy adopts while the standby can (SB-15).
  */
 import type { Effect } from "../../src/core/bolt/machine.ts";
@@ -10,22 +10,22 @@ import type { EnvoyId } from "../../src/core/kernel/id.ts";
 import { isLost } from "../../src/core/roster/view.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
-import type { Checker } from "./checker.ts";
+import type { Stage } from "./oracle.ts";
 
 type Records = readonly { readonly record: EnvoyRecord }[];
 
 export class CopiedRecords {
   readonly #primary: SimProcess;
   readonly #standby: SimProcess;
-  readonly #checker: Checker;
+  readonly #stage: Stage;
   readonly #records = new Map<EnvoyId, EnvoyRecord>();
   /** The envoy that has each hostname in the copy. */
   readonly #holders = new Map<string, EnvoyId>();
 
-  constructor(primary: SimProcess, standby: SimProcess, checker: Checker) {
+  constructor(primary: SimProcess, standby: SimProcess, stage: Stage) {
     this.#primary = primary;
     this.#standby = standby;
-    this.#checker = checker;
+    this.#stage = stage;
   }
 
   add(records: Records): void {
@@ -43,7 +43,7 @@ export class CopiedRecords {
 
   onServed(envoy: SimEnvoy, by: SimProcess): void {
     if (by === this.#standby && envoy.placement()?.owner === this.#primary.id)
-      this.#checker.fail("I16", by.name, `serves ${envoy.hostname} by a record of ${this.#primary.name}`);
+      this.#stage.fail("I16", by, `serves ${envoy.hostname} by a record of ${this.#primary.name}`);
   }
 
   /** Judges a record when the bolt stores it, because the bolt cannot know what reaches the copy later. */
@@ -52,9 +52,9 @@ export class CopiedRecords {
     for (const one of [...writes, ...drafts]) {
       if (one.type !== "envoy" && one.type !== "assignment") continue;
       const wrong = this.#whatIsWrong(by, one.record);
-      if (wrong !== null) this.#checker.fail("I16", by.name, `${wrong} in the copy of ${this.#primary.name}`);
+      if (wrong !== null) this.#stage.fail("I16", by, `${wrong} in the copy of ${this.#primary.name}`);
       else if (this.#passesOverStandby(by, one.record))
-        this.#checker.fail("I16", by.name, `adopts ${one.record.hostname} in place of ${this.#standby.name}`);
+        this.#stage.fail("I16", by, `adopts ${one.record.hostname} in place of ${this.#standby.name}`);
     }
   }
 
@@ -93,9 +93,10 @@ export class CopiedRecords {
     }
     if (state.type !== "granted" || state.how !== "adopted" || state.base?.owner !== this.#primary.id) return null;
     if (comparePlacements(state.base, copied.last) > 0) return null;
-    if (!view.fenced.has(this.#standby.id)) return text;
-    this.#checker.excuse("pair-dead", [by, hostname]);
-    return null;
+    const hasCopy = !view.fenced.has(this.#standby.id);
+    return this.#stage.judges("I16 the standby has outlived its primary", hasCopy, "pair-dead", [by, hostname])
+      ? text
+      : null;
   }
 
   #isNameTaken({ envoy, hostname }: EnvoyRecord): boolean {

@@ -1,8 +1,8 @@
 /**
- * The oracles of a primary and its standby, which keeps a copy of the primary's database. I14: a whole copy equals what
- * the primary's disk held at that position, and only an operator may replace it by a copy that lacks writes. I15: with
- * `sync: one` the copy has every acknowledged write, and so has a primary that starts. Both oracles look at the disks
- * and at the inputs of bolts, never at the state of the code that sends or keeps the copy.
+ * Checks a primary and its standby, which keeps a copy of the primary's database. A whole copy equals what the primary's
+ * disk held at that position, and only an operator may replace it by a copy that lacks writes (I14). With `sync: one` the
+ * copy has every acknowledged write, and so has a primary that starts (I15). Both checks look at the disks and at the
+ * inputs of bolts, never at the state of the code that sends or keeps the copy.
  *
  * Every commit on the primary's disk is recorded with its parent and its position in the log. The commits form a tree,
  * because a restored disk goes on from an older commit. `includes(a, b)` is true if b is a or an ancestor of a. A new
@@ -18,23 +18,26 @@ import type { CopyOperation, Signed, Write } from "../../src/core/protocol/durab
 import type { DiskImage } from "../world/disk.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
-import type { Checker } from "./checker.ts";
 import { differingTables, includes, positionIn, type Commit } from "./commits.ts";
 import { CopiedRecords } from "./copied-records.ts";
 import type { PeerSettings } from "../../src/core/protocol/pair.ts";
-
-export const copyStates = ["none", "behind", "current", "diverged"] as const;
+import type { Facts } from "./facts.ts";
+import type { End, Oracle, Stage } from "./oracle.ts";
+import type { CopyState } from "../scenario/observed.ts";
+import type { SimEnvoy } from "../world/envoy.ts";
+import { canLink } from "../world/sides.ts";
+import type { AgentReply, AgentRequest } from "../../src/core/fleet-model/agent.ts";
 
 /** The time in which a healthy pair connects and catches up, and the lag of a copy that counts as current. */
 const catchUpUs = 45_000_000;
 const lagUs = 1_000_000;
 
 /** The oracles of one primary and its standby. */
-export class PairCheck {
+export class PairCheck implements Oracle {
   readonly primary: SimProcess;
   readonly standby: SimProcess;
-  readonly #world: SimWorld;
-  readonly #checker: Checker;
+  readonly #stage: Stage;
+  readonly #facts: Facts;
   readonly #records: CopiedRecords;
   /** All recorded commits, by the digest of their position. */
   readonly #commits = new Map<string, Commit>();
@@ -63,26 +66,25 @@ export class PairCheck {
   /** The number of orders to reseed that were not refused. */
   #reseeds = 0;
 
-  constructor(primary: SimProcess, standby: SimProcess, world: SimWorld, checker: Checker) {
+  constructor(primary: SimProcess, standby: SimProcess, stage: Stage, facts: Facts) {
     this.primary = primary;
     this.standby = standby;
-    this.#world = world;
-    this.#checker = checker;
-    this.#records = new CopiedRecords(primary, standby, checker);
+    this.#stage = stage;
+    this.#facts = facts;
+    this.#records = new CopiedRecords(primary, standby, stage);
     this.follow(primary);
     standby.copies.watchers.push({
       onPerformed: (bolt, operation, isSynced) => this.#onPerformed(bolt, operation, isSynced),
       onRestored: () => this.#onCopyRestored(),
     });
-    const { onServed, onBoltReply } = world;
-    world.onBoltReply = (envoy, by, request, reply) => {
-      if (by === primary && reply.type === "wait") this.#onAgentDeferred(reply.refusal);
-      onBoltReply?.(envoy, by, request, reply);
-    };
-    world.onServed = (envoy, by) => {
-      this.#records.onServed(envoy, by);
-      onServed?.(envoy, by);
-    };
+  }
+
+  onBoltReply(_envoy: SimEnvoy, by: SimProcess, _request: AgentRequest, reply: AgentReply): void {
+    if (by === this.primary && reply.type === "wait") this.#onAgentDeferred(reply.refusal);
+  }
+
+  onServing(envoy: SimEnvoy, by: SimProcess): void {
+    this.#records.onServed(envoy, by);
   }
 
   /** Records the commits on the disk of the primary, or of a clone of it. */
@@ -97,7 +99,7 @@ export class PairCheck {
       }
       const parent = this.#heads.get(writer) ?? null;
       const image = needsImage ? disk.copy() : null;
-      const commit = { position, atUs: this.#world.loop.nowUs, parent, writes, image };
+      const commit = { position, atUs: this.#stage.world.loop.nowUs, parent, writes, image };
       needsImage = false;
       this.#commits.set(position.digest, commit);
       this.#heads.set(writer, commit);
@@ -125,8 +127,7 @@ export class PairCheck {
     writer.copies.watchers.push({ onPerformed, onRestored: () => undefined });
   }
 
-  /** Sees every step of every bolt. */
-  watch(process: SimProcess, input: Input, effects: readonly Effect[]): void {
+  onInput(process: SimProcess, input: Input, effects: readonly Effect[]): void {
     if (process === this.primary) {
       if (input.type === "start") this.#onStart();
       if (input.type === "stored") this.#onStored(input);
@@ -147,27 +148,33 @@ export class PairCheck {
   }
 
   /** How the copy compares with the primary's disk. It is current if it has all commits older than the allowed lag. */
-  state(allowedLagUs = lagUs): (typeof copyStates)[number] {
+  state(allowedLagUs = lagUs): CopyState {
     if (this.#copy === null) return "none";
     let due = this.#head();
     if (!includes(due, this.#copy.at)) return "diverged";
-    while (due !== null && due.atUs > this.#world.loop.nowUs - allowedLagUs) due = due.parent;
+    while (due !== null && due.atUs > this.#stage.world.loop.nowUs - allowedLagUs) due = due.parent;
     return includes(this.#copy.at, due) ? "current" : "behind";
   }
 
-  /** The last check, after `quietUs` without steps. A diverged copy waits for an operator. */
-  finish(healthy: readonly SimProcess[], quietUs: number): void {
+  /** A diverged copy waits for an operator. */
+  atEnd({ sides, quietUs }: Pick<End, "sides" | "quietUs">): void {
     const { primary, standby } = this;
+    const { judges, world } = this.#stage;
     if (this.#copy !== null) this.#compare(this.#copy, standby);
-    if (quietUs < catchUpUs || !healthy.includes(primary) || !healthy.includes(standby)) return;
-    const isRemoved = standby.bolt()?.roster.view().byId.get(primary.id)?.standing.status === "removed";
-    if (primary.bolt() === null && isRemoved) return this.#checker.excuse("removed-primary-waits", [primary]);
-    if (primary.bolt() === null) return this.#checker.fail("I12", primary.name, "still waits for its standby");
+    const areTogether = sides.find(({ servers }) => servers.includes(primary))?.servers.includes(standby) === true;
+    const hadTime = quietUs >= catchUpUs && areTogether && canCopy(primary, standby, world);
+    if (!judges("I14 a standby had time to catch up", hadTime)) return;
+    if (primary.bolt() === null) {
+      const isRemoved = standby.bolt()?.roster.view().byId.get(primary.id)?.standing.status === "removed";
+      if (judges("I12 a waiting primary is a member", !isRemoved, "removed-primary-waits", [primary]))
+        this.#stage.fail("I12", primary, "still waits for its standby");
+      return;
+    }
     const isAgreed = [primary, standby].every((one) => {
       return one.status()?.phase === "member" && one.bolt()?.roster.view().standbys.get(primary.id) === standby.id;
     });
     if (isAgreed && ["none", "behind"].includes(this.state(catchUpUs)))
-      this.#checker.fail("I14", standby.name, `its copy of ${primary.name} has not caught up`);
+      this.#stage.fail("I14", standby, `its copy of ${primary.name} has not caught up`);
   }
 
   /**
@@ -180,7 +187,7 @@ export class PairCheck {
     const state = whole.get(bolt);
     const before = this.#copy;
     const fail = (what: string): void =>
-      this.#checker.fail("I14", this.standby.name, `its copy of ${this.primary.name} ${what}`);
+      this.#stage.fail("I14", this.standby, `its copy of ${this.primary.name} ${what}`);
     if (state === undefined) return before === null ? undefined : fail("is gone");
     const isReplaced = state !== before?.state;
     // The standby learns of a write whose sync failed only when it opens the copy again.
@@ -217,7 +224,7 @@ export class PairCheck {
     if (state.isDamaged) return;
     const [table] = differingTables(state, at);
     const text = `its copy of ${this.primary.name} differs at position ${at.position.number}, in ${table}`;
-    if (table !== undefined) this.#checker.fail("I14", holder.name, text);
+    if (table !== undefined) this.#stage.fail("I14", holder, text);
   }
 
   /** I15: a primary that starts must have the commit that it promised before. */
@@ -225,10 +232,10 @@ export class PairCheck {
     this.#storing.clear();
     if (!this.#isSynchronous()) this.#promised = null;
     // A restored primary may have forgotten what it acknowledged, unless a synchronous copy has given that back.
-    if (this.#wasRestored && this.#promised === null) this.#checker.exempt(this.primary);
+    if (this.#wasRestored && this.#promised === null) this.#facts.noteRestore(this.primary);
     this.#wasRestored = false;
     if (!includes(this.#head(), this.#promised))
-      this.#checker.fail("I15", this.primary.name, "started without writes that it had acknowledged");
+      this.#stage.fail("I15", this.primary, "started without writes that it had acknowledged");
     this.#promise(this.#head(), "started with");
   }
 
@@ -238,7 +245,7 @@ export class PairCheck {
     const head = this.#head();
     const copied = this.#copy?.at ?? null;
     if (head !== null && head !== copied && includes(copied, head))
-      this.#checker.fail("I15", this.primary.name, "calls a copy diverged that only continues its database");
+      this.#stage.fail("I15", this.primary, "calls a copy diverged that only continues its database");
   }
 
   /** Called when the primary is told that a write is stored, after which it may acknowledge that write. */
@@ -258,9 +265,13 @@ export class PairCheck {
   #promise(commit: Commit | null, did: string): void {
     this.#promised = null;
     if (!this.#isSynchronous()) return;
-    if (includes(this.#copy?.at ?? null, commit)) this.#promised = commit;
-    else if (this.#lost.some((at) => includes(at, commit))) this.#checker.excuse("copy-put-back", [this.standby]);
-    else this.#checker.fail("I15", this.primary.name, `${did} a write that the copy on ${this.standby.name} lacks`);
+    if (includes(this.#copy?.at ?? null, commit)) {
+      this.#promised = commit;
+      return;
+    }
+    const wasPutBack = this.#lost.some((at) => includes(at, commit));
+    if (this.#stage.judges("I15 no restore took a write from the copy", !wasPutBack, "copy-put-back", [this.standby]))
+      this.#stage.fail("I15", this.primary, `${did} a write that the copy on ${this.standby.name} lacks`);
   }
 
   /** Whether `sync: one` applies: there has been a whole copy, and server.yaml and the running bolt both say so. */
@@ -278,6 +289,12 @@ export class PairCheck {
   #commitAt(position: Position | undefined): Commit | null {
     return this.#commits.get(position?.digest ?? "") ?? null;
   }
+}
+
+/** Whether no fault keeps the standby from copying what its primary writes. */
+export function canCopy(primary: SimProcess, standby: SimProcess, { conditions }: SimWorld): boolean {
+  const isHindered = standby.isPaused() || standby.copies.isFull || standby.disk.fault !== "none";
+  return !isHindered && (standby.isUp() || !standby.isLeftDown) && canLink(primary, standby, conditions);
 }
 
 /** The part of a write that is acknowledged once it is stored: a row, a run, or the record of an envoy or an order. */

@@ -22,7 +22,7 @@ export interface MetLimitation {
 export class Excuses {
   readonly #met = new Map<LimitationId, { readonly bolts: Set<string>; readonly machines: Set<string> }>();
 
-  readonly add: Excuse = (limitation, concerned) => {
+  add(limitation: LimitationId, concerned: readonly Concerned[]): void {
     const met = this.#met.get(limitation) ?? { bolts: new Set(), machines: new Set() };
     this.#met.set(limitation, met);
     for (const one of concerned) {
@@ -30,7 +30,7 @@ export class Excuses {
       else if ("hostname" in one) met.machines.add(one.hostname);
       else met.bolts.add(one.name);
     }
-  };
+  }
 
   has(limitation: LimitationId): boolean {
     return this.#met.has(limitation);

@@ -1,12 +1,13 @@
 /**
- * Oracle I13: one version of a fleet has the same rows wherever it is held. This compares the hash tree of each bolt's
+ * Checks that one version of a fleet has the same rows wherever it is held (I13). It compares the hash tree of a bolt's
  * own fleet (the bolt is its author) with the copies at other bolts. The step `compare-answers` compares answers.
  */
 import type { FleetHistory } from "../../src/core/fleet-model/fleet-history.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { SimProcess } from "../world/process.ts";
-import type { Finding } from "./roster-checks.ts";
 import { fewOf } from "../world/names.ts";
+import { areSevered, membersAmong } from "./facts.ts";
+import type { End, Oracle, Round, Stage } from "./oracle.ts";
 
 /** After this many tier-1 intervals without a change, every bolt that hears the author holds its fleet. */
 const settledIntervals = 8;
@@ -18,7 +19,8 @@ interface FleetRoot {
 
 type Fleet = Pick<FleetHistory, "version" | "tree">;
 
-export class Fleets {
+export class Fleets implements Oracle {
+  readonly #stage: Stage;
   /** The root hash that was seen first for each author, incarnation and version. */
   readonly #roots = new Map<string, string>();
   /** The root hash of each bolt's own fleet, and since when it is unchanged. */
@@ -26,11 +28,18 @@ export class Fleets {
   /** The fleets that were compared last, by the index of the holder and then by author. */
   readonly #compared: Map<BoltId, Fleet>[] = [];
 
+  constructor(stage: Stage) {
+    this.#stage = stage;
+  }
+
+  check({ active }: Pick<Round, "active">): void {
+    for (const server of active) this.#checkBolt(server, this.#stage.world.loop.nowUs);
+  }
+
   /** Records the bolt's own fleet, and compares its copies of other fleets. */
-  check(process: SimProcess, nowUs: number): Finding[] {
+  #checkBolt(process: SimProcess, nowUs: number): void {
     const bolt = process.bolt();
-    if (bolt === null) return [];
-    const found: Finding[] = [];
+    if (bolt === null) return;
     const compared = (this.#compared[process.index] ??= new Map());
     const own = bolt.fleetRows;
     if (own !== null && isNew(compared.get(process.id), own)) {
@@ -38,54 +47,51 @@ export class Fleets {
       const root = own.tree.root();
       const before = this.#current.get(process);
       if (before?.root !== root) this.#current.set(process, { root, sinceUs: nowUs });
-      found.push(...this.#compare(process.id, own.version, root, "announces"));
+      this.#compare(process, process.id, own.version, root, "announces");
     }
     for (const { id } of bolt.roster.view().members) {
       // A bolt's copy of its own fleet has no version.
       const copy = id === process.id ? null : bolt.replicaOf(id);
       if (copy === null || !isNew(compared.get(id), copy)) continue;
       compared.set(id, { version: copy.version, tree: copy.tree });
-      found.push(...this.#compare(id, copy.version, copy.tree.root(), "holds"));
+      this.#compare(process, id, copy.version, copy.tree.root(), "holds");
     }
-    return found;
   }
 
-  /** Every settled bolt holds every fleet that has not changed for some time, unless `mayLack` excuses it. */
-  atEnd(
-    healthy: readonly SimProcess[],
-    nowUs: number,
-    mayLack: (holder: SimProcess, author: SimProcess) => boolean = () => false,
-  ): readonly (readonly [SimProcess, Finding])[] {
-    const members = healthy.filter((process) => process.status()?.phase === "member");
-    const found: (readonly [SimProcess, Finding])[] = [];
+  atEnd({ sides }: Pick<End, "sides">): void {
+    for (const { servers } of sides) this.#checkCopies(membersAmong(servers));
+  }
+
+  /** Every member holds every fleet that has not changed for some time. */
+  #checkCopies(members: readonly SimProcess[]): void {
+    const { judges, world } = this.#stage;
     for (const author of members) {
       const current = this.#current.get(author);
       const settledUs = settledIntervals * author.config.tier1Us;
-      if (current === undefined || nowUs - current.sinceUs < settledUs) continue;
+      if (current === undefined) continue;
+      if (!judges("I13 a fleet had time to spread", world.loop.nowUs - current.sinceUs >= settledUs)) continue;
       for (const holder of members) {
         const isOurs = holder.bolt()?.roster.view().genesis === author.bolt()?.roster.view().genesis;
         if (holder === author || holder.id === author.id || !isOurs) continue;
         const copy = holder.bolt()?.replicaOf(author.id);
-        if (copy?.tree.root() === current.root || mayLack(holder, author)) continue;
+        if (copy?.tree.root() === current.root) continue;
+        const canHear = !areSevered(holder, author);
+        if (!judges("I13 two bolts have not removed each other", canHear, "sides-removed-each-other", [holder, author]))
+          continue;
         const gap = gapText(copy?.tree, author.bolt()?.fleetRows?.tree);
-        found.push([holder, ["I13", `does not hold the fleet of ${author.name} as it is; ${gap}`]]);
+        this.#stage.fail("I13", holder, `does not hold the fleet of ${author.name} as it is; ${gap}`);
       }
     }
-    return found;
   }
 
   /** Checks that a version of a fleet has the root with which it was first seen. `does` is the finding's verb. */
-  #compare(author: BoltId, at: { incarnation: number; version: number }, root: string, does: string): Finding[] {
+  #compare(by: SimProcess, author: BoltId, at: Fleet["version"], root: string, does: string): void {
     const name = `${author} ${at.incarnation}.${at.version}`;
     const before = this.#roots.get(name);
     if (before === undefined) this.#roots.set(name, root);
-    if (before === undefined || before === root) return [];
-    return [
-      [
-        "I13",
-        `${does} a list of the machines of ${author} that differs from another with its version; ${at.incarnation}.${at.version}`,
-      ],
-    ];
+    if (before === undefined || before === root) return;
+    const text = `${does} a list of the machines of ${author} that differs from another with its version; ${at.incarnation}.${at.version}`;
+    this.#stage.fail("I13", by, text);
   }
 }
 

@@ -1,6 +1,21 @@
-/** I23: in the end, a bolt that has left dials nobody if two of the members that it dials, or all, can confirm its leaving. */
+/**
+ * Checks that in the end a bolt that has left dials nobody, if two of the members that it dials, or all, can confirm its
+ * leaving (I23).
+ */
 import type { SimProcess } from "../world/process.ts";
-import type { Finding } from "./roster-checks.ts";
+import { membersAmong } from "./facts.ts";
+import { report, type Finding, type Oracle, type Stage } from "./oracle.ts";
+
+export function leavers(stage: Stage): Oracle {
+  return {
+    atEnd({ sides }) {
+      for (const { servers } of sides) {
+        const members = membersAmong(servers);
+        for (const server of servers) report(stage, server, leaverFindings(server, members));
+      }
+    },
+  };
+}
 
 export function leaverFindings(process: SimProcess, members: readonly SimProcess[]): Finding[] {
   const dialled = process.keyring()?.peers ?? [];

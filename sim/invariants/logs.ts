@@ -1,54 +1,44 @@
 /**
- * Oracle I5 for the rows of the roster: a bolt never uses a sequence number (`seq`) twice. Within one process and one
+ * Checks that a bolt never uses the sequence number (`seq`) of a row twice (I5). Within one process and one
  * spanner the number grows. Across restarts, no two of a bolt's rows in one spanner share both incarnation and number,
  * whatever disk it started from.
  */
 import type { Input } from "../../src/core/bolt/machine.ts";
-import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
+import type { RowId } from "../../src/core/kernel/id.ts";
 import type { Row } from "../../src/core/roster/row.ts";
 import type { SimProcess } from "../world/process.ts";
-import { Admissions } from "./admissions.ts";
-import type { Excuse } from "./excuses.ts";
-import type { Finding } from "./roster-checks.ts";
-import type { SimWorld } from "../world/world.ts";
+import type { Oracle, Stage } from "./oracle.ts";
 
-export class Logs {
-  readonly #admissions: Admissions;
+export class Logs implements Oracle {
+  readonly #stage: Stage;
   readonly #written = new Map<string, RowId>();
   readonly #last = new Map<SimProcess, { readonly epoch: number; readonly genesis: RowId; readonly seq: number }>();
 
-  constructor(onExcuse?: Excuse) {
-    this.#admissions = new Admissions(onExcuse);
+  constructor(stage: Stage) {
+    this.#stage = stage;
   }
 
-  /** Checks the rows that the bolt signed and stored. */
-  watch(process: SimProcess, input: Input, world: SimWorld): Finding[] {
-    if (input.type !== "stored" || input.signed.length === 0) return [];
-    return input.signed.flatMap((item): Finding[] => {
-      if (item.type !== "row" || item.row.message.origin !== process.id) return [];
-      return [...this.#row(process, item.row.message), ...this.#admissions.onWritten(process, item.row.message, world)];
-    });
+  onInput(server: SimProcess, input: Input): void {
+    if (input.type === "stored") for (const row of rowsWrittenIn(input, server)) this.#onWritten(server, row);
   }
 
-  #row(process: SimProcess, row: Pick<Row, "id" | "genesis" | "incarnation" | "seq">): Finding[] {
-    const found: Finding[] = [];
+  #onWritten(process: SimProcess, row: Row): void {
     const genesis = row.genesis ?? row.id;
     const name = `${genesis} ${process.id} ${row.incarnation} ${row.seq}`;
     const earlier = this.#written.get(name);
     if (earlier !== undefined && earlier !== row.id) {
-      found.push(["I5", `wrote two rows at incarnation ${row.incarnation}, seq ${row.seq}`]);
+      this.#stage.fail("I5", process, `wrote two rows at incarnation ${row.incarnation}, seq ${row.seq}`);
     }
     this.#written.set(name, row.id);
     const last = this.#last.get(process);
     if (last?.epoch === process.epoch() && last.genesis === genesis && row.seq <= last.seq) {
-      found.push(["I5", `wrote seq ${row.seq} after ${last.seq}`]);
+      this.#stage.fail("I5", process, `wrote seq ${row.seq} after ${last.seq}`);
     }
     this.#last.set(process, { epoch: process.epoch(), genesis, seq: row.seq });
-    return found;
   }
 }
 
-/** The bolts whose LEAVE is on the disk of this server. */
-export function leaversOn({ disk }: SimProcess): BoltId[] {
-  return disk.saved().rows.flatMap(({ message }) => (message.body.kind === "leave" ? [message.origin] : []));
+/** The rows that the bolt has signed itself, among what it has stored. */
+export function rowsWrittenIn({ signed }: Extract<Input, { type: "stored" }>, { id }: SimProcess): Row[] {
+  return signed.flatMap((item) => (item.type === "row" && item.row.message.origin === id ? item.row.message : []));
 }

@@ -1,7 +1,7 @@
 /**
- * Oracle I7: equal rosters give a hostname the same owner, and a plain scan of all pins and claims gives that owner
- * too. The hostnames to probe are made from the patterns of the roster, so that every claim is covered, and from names
- * that nearly match them.
+ * Checks that equal rosters give a hostname the same owner, and that a plain scan of all pins and claims gives that
+ * owner too (I7). The hostnames to probe are made from the patterns of the roster, so that every claim is covered, and
+ * from names that nearly match them.
  */
 import { memoizedByText } from "../../src/core/kernel/collections.ts";
 import { matches, parsePattern, type Pattern } from "../../src/core/pattern/glob.ts";
@@ -10,7 +10,9 @@ import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { Roster } from "../../src/core/roster/roster.ts";
 import { compareRows } from "../../src/core/roster/row.ts";
 import type { Age } from "../../src/core/roster/view.ts";
-import type { Finding } from "./roster-checks.ts";
+import { report, type End, type Finding, type Oracle, type Round, type Stage } from "./oracle.ts";
+import { fewOf } from "../world/names.ts";
+import type { SimProcess } from "../world/process.ts";
 
 interface Claim {
   /** The bolt that gets its hostnames, if any does. */
@@ -19,6 +21,16 @@ interface Claim {
   readonly pattern: Pattern;
 }
 
+/** The owners that one bolt gives to the probed hostnames. */
+interface Routes {
+  readonly server: SimProcess;
+  readonly probes: readonly Hostname[];
+  readonly owners: readonly (BoltId | undefined)[];
+}
+
+/** The most hostnames that are probed for each distinct roster, at the end and in a thorough round. */
+const finalProbes = 10_000;
+const periodicProbes = 200;
 /** The number of names that are made from each pattern; enough for `?` to stand for every letter once. */
 const rounds = 26;
 
@@ -29,6 +41,66 @@ const namesByRound = memoizedByText(256, (pattern) =>
     return [match, `${match}x`, `a.${match}`].filter(isHostname);
   }),
 );
+
+export class Owners implements Oracle {
+  readonly #stage: Stage;
+  /** The routing table of each server at the last thorough round. Only changed tables are compared again. */
+  #routings: readonly unknown[] = [];
+
+  constructor(stage: Stage) {
+    this.#stage = stage;
+  }
+
+  check({ isThorough }: Round): void {
+    if (!isThorough) return;
+    const { processes } = this.#stage.world;
+    const routings = processes.map((server) => server.bolt()?.roster.routing());
+    const changed = processes.filter((_, at) => routings[at] !== this.#routings[at]);
+    this.#checkAmong(changed, periodicProbes);
+    this.#routings = routings;
+  }
+
+  atEnd({ sides }: End): void {
+    for (const { servers } of sides) this.#checkAmong(servers, finalProbes);
+  }
+
+  /** The first server with each roster is compared with a scan, and the others with that server. */
+  #checkAmong(servers: readonly SimProcess[], most: number): void {
+    const firsts = new Map<string, Routes>();
+    for (const server of servers) {
+      const roster = server.bolt()?.roster;
+      if (roster === undefined || roster.view().genesis === null) continue;
+      const first = firsts.get(roster.digest());
+      const probes = first?.probes ?? probesOf(roster, most);
+      const routes = { server, probes, owners: ownersOf(roster, probes) };
+      if (first === undefined) {
+        report(this.#stage, server, scanFindings(roster, probes, routes.owners));
+        firsts.set(roster.digest(), routes);
+      } else this.#compare(routes, first, roster);
+    }
+  }
+
+  #compare({ server, probes, owners }: Routes, first: Routes, roster: Roster): void {
+    const old = [server, first.server].filter((one) => one.isBefore050());
+    const differing = probes.filter((_, at) => {
+      if (owners[at] === first.owners[at]) return false;
+      const isRest =
+        ignoresRest(server, owners[at], first.server) || ignoresRest(first.server, first.owners[at], server);
+      return this.#stage.judges("I7 both bolts know who takes the rest", !isRest, "old-bolt-ignores-rest", old);
+    });
+    if (differing.length === 0) return;
+    const which = differing.every((one) => roster.view().pins.has(one)) ? "pinned hostnames" : "hostnames";
+    const text = `owns other ${which} than ${first.server.name} with an equal roster; ${fewOf(differing)}`;
+    this.#stage.fail("I7", server, text);
+  }
+}
+
+/** Whether a bolt before 0.5.0 finds no owner, while the other knows of a bolt that takes the rest. */
+function ignoresRest(one: SimProcess, owner: BoltId | undefined, other: SimProcess): boolean {
+  const members = other.bolt()?.roster.view().members ?? [];
+  const isTaken = !other.isBefore050() && members.some(({ rest }) => rest !== null);
+  return owner === undefined && one.isBefore050() && isTaken;
+}
 
 /** Hostnames to probe, at most `most`. */
 export function probesOf(roster: Roster, most: number): Hostname[] {
@@ -136,6 +208,6 @@ function filled(pattern: string, round: number): string {
   let stars = 0;
   return pattern
     .replaceAll(/\[([^\]])[^\]]*\]/gu, "$1")
-    .replaceAll("?", () => String.fromCharCode(97 + (round % 26)))
+    .replaceAll("?", () => String.fromCharCode("a".charCodeAt(0) + round))
     .replaceAll("*", () => `h${round * 7 + stars++}`);
 }

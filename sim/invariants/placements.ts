@@ -1,40 +1,21 @@
 /**
- * The oracles about which bolt serves an agent. I1: an agent gets policies only from the owner in its placement, and at
- * the end exactly one bolt serves it. I5: the placement on an agent's disk never falls. I2: a hand-over that was
- * acknowledged to an operator takes effect. They look at the agents' disks, the bolts' records and answers in transit,
- * never at status reports. In the parameters, `healthy` are the bolts that run at the end of the scenario, and `all`
- * includes those that are off.
+ * Checks which bolt serves an agent. An agent gets policies only from the owner in its placement, and at the end exactly
+ * one bolt serves it (I1). The placement on an agent's disk never falls (I5). The checks look at the agents' disks, the
+ * bolts' records and answers in transit, never at status reports. In the parameters, `healthy` are the bolts that run
+ * at the end of the scenario, and `all` includes those that are off.
  */
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
-import {
-  adoptedBy,
-  compareHeights,
-  comparePlacements,
-  isSamePlacement,
-  type Placement,
-} from "../../src/core/fleet-model/placement.ts";
+import { adoptedBy, comparePlacements, isSamePlacement, type Placement } from "../../src/core/fleet-model/placement.ts";
 import { placementOf, type EnvoyRecord } from "../../src/core/fleet-model/record.ts";
-import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
+import type { BoltId } from "../../src/core/kernel/id.ts";
 import { hasDeparted } from "../../src/core/roster/view.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
-import type { Finding } from "./roster-checks.ts";
 import { usualForgetAfter } from "../../src/core/protocol/ephemeral.ts";
-
-/** A hand-over that was acknowledged to an operator. */
-export interface HandOver {
-  readonly envoy: EnvoyId;
-  readonly placement: Placement;
-  /** The bolt that gives the envoy away, as the operator's order names it. Scenarios name it by its key. */
-  readonly from?: string | null;
-}
-
-/** An acknowledged hand-over that did not take effect, and the bolt that should have kept it. */
-interface LostHandOver {
-  readonly envoy: SimEnvoy;
-  readonly source: SimProcess;
-  readonly atUs: number;
-}
+import { membersAmong, type Facts } from "./facts.ts";
+import { report, type End, type Finding, type Oracle, type Stage } from "./oracle.ts";
+import { Addresses } from "./addresses.ts";
+import type { Side } from "../world/sides.ts";
 
 /** The number of check-in intervals within which a healthy agent is served again. */
 const servedWithin = 3;
@@ -43,144 +24,133 @@ const outsiderWaitUs = 30_000_000;
 /** An agent makes each wait up to a tenth longer. */
 export const agentJitter = 1.1;
 
-export class Placements {
+export class Placements implements Oracle {
+  readonly #stage: Stage;
+  readonly #facts: Facts;
+  readonly #addresses = new Addresses();
   readonly #highest = new Map<SimEnvoy, Placement>();
-  /** The last acknowledged hand-over of each envoy, with the bolt that acknowledged it. */
-  readonly #handOvers = new Map<EnvoyId, HandOver & { readonly by: SimProcess; readonly atUs: number }>();
 
-  /** The owners of each envoy at the times its disk was restored. */
-  readonly #earlierOwners = new Map<SimEnvoy, Set<BoltId>>();
-  /** Envoys that one of their `#earlierOwners` has on record with a higher placement than the agent held. */
-  readonly #twoOwners = new Set<SimEnvoy>();
+  constructor(stage: Stage, facts: Facts) {
+    this.#stage = stage;
+    this.#facts = facts;
+  }
 
-  /** Checks a saved placement. */
-  onSaved(envoy: SimEnvoy): Finding[] {
+  onPlaceSaved(envoy: SimEnvoy): void {
     const held = envoy.placement();
-    if (held === null) return [];
+    if (held === null) return;
     const highest = this.#highest.get(envoy);
     this.#highest.set(envoy, held);
-    const fell = highest !== undefined && comparePlacements(held, highest) < 0;
-    return fell ? [["I5", `${envoy.hostname} has stored an earlier placement than it had`]] : [];
+    if (highest !== undefined && comparePlacements(held, highest) < 0)
+      this.#stage.fail("I5", null, `${envoy.hostname} has stored an earlier placement than it had`, "departures");
   }
 
-  /** Whether this check-in repeats the last one, with the same bolt, placement and disk, and so needs no check. */
-  static isUnchanged({ id, saved, servedBy, servedPlacement, servedSaved }: SimEnvoy, by: SimProcess): boolean {
-    const bolt = by.bolt();
-    return servedBy === bolt && servedSaved === saved && servedPlacement === bolt?.served.get(id)?.placement;
-  }
-
-  /** Checks a served check-in, before its answer leaves. */
-  static served({ id, saved, hostname }: SimEnvoy, by: SimProcess): Finding[] {
-    if (saved === null) return [["I1", `serves ${hostname}, which holds no placement`]];
-    const held = saved.receipt.message.placement;
-    const found: Finding[] = [];
-    const record = by.bolt()?.ledger.get(id)?.record;
-    if (held.owner !== by.id) found.push(["I1", `serves ${hostname}, whose placement names another bolt`]);
-    if (record === undefined || !isSamePlacement(placementOf(record), held)) {
-      found.push(["I1", `serves ${hostname} by another placement than the agent holds`]);
-    }
-    return found;
-  }
-
-  /** Forgets the highest placement of an agent whose disk was restored. */
-  onRestored(envoy: SimEnvoy): void {
+  onAgentRestored(envoy: SimEnvoy): void {
     this.#highest.delete(envoy);
-    const owner = envoy.placement()?.owner;
-    if (owner !== undefined)
-      this.#earlierOwners.set(envoy, new Set([...(this.#earlierOwners.get(envoy) ?? []), owner]));
   }
 
-  hasRestoredAny(): boolean {
-    return this.#earlierOwners.size > 0;
+  onServing(envoy: SimEnvoy, by: SimProcess): void {
+    report(this.#stage, by, servingFindings(envoy, by), "authority");
   }
 
-  /**
-   * Whether two bolts had the envoy when it was served last. That is allowed after a restore of the agent's disk: the
-   * disk predates the bolt with the higher placement, and another bolt adopted the agent. The agent may return to the
-   * first bolt before the second learns of it (PL-18). Call this at each change of the serving bolt, because it also
-   * records the answer for the next call.
-   */
-  hadTwoOwners(envoy: SimEnvoy, processes: readonly SimProcess[]): boolean {
-    const before = this.#earlierOwners.get(envoy);
-    const held = envoy.placement();
-    if (before === undefined || held === null) return false;
-    const hadTwoOwners = this.#twoOwners.delete(envoy);
-    const hasTwoOwners = processes.some((process) => {
-      const record = before.has(process.id) ? process.bolt()?.ledger.get(envoy.id)?.record : undefined;
-      return record !== undefined && comparePlacements(placementOf(record), held) > 0;
-    });
-    if (hasTwoOwners) this.#twoOwners.add(envoy);
-    return hadTwoOwners;
+  check(): void {
+    this.#addresses.look(this.#stage.world);
   }
 
-  /** Registers an acknowledged hand-over. */
-  acknowledge(by: SimProcess, handOver: HandOver, atUs: number): void {
-    this.#handOvers.set(handOver.envoy, { ...handOver, by, atUs });
+  atEnd({ sides, quietUs, hasClones }: End): void {
+    const { envoys, loop, processes } = this.#stage.world;
+    for (const side of sides) {
+      const due = this.#dueAmong(side, quietUs);
+      report(this.#stage, null, unservedFindings(due, side.servers, loop.nowUs, quietUs, processes));
+    }
+    if (!hasClones) return;
+    // While two servers run with one key, every other member still serves its machines.
+    const running = processes.filter((server) => server.isUp());
+    const sole = membersAmong(running).filter((member) => !this.#facts.hasClone(member));
+    const due = envoys.filter((envoy) => sole.some(({ id }) => id === envoy.placement()?.owner));
+    report(this.#stage, null, unservedFindings(due, running, loop.nowUs, quietUs, processes));
   }
 
-  /** I2 for hand-overs, at the end: a running agent has followed the last one, or a later one. */
-  lostHandOvers(
-    envoys: readonly SimEnvoy[],
-    healthy: readonly SimProcess[],
-    all: readonly SimProcess[] = healthy,
-  ): LostHandOver[] {
-    return envoys.flatMap((envoy) => {
-      const handOver = this.#handOvers.get(envoy.id);
-      const held = envoy.placement();
-      if (handOver === undefined || held === null || isExcused(envoy, envoys, healthy, all)) return [];
-      // A restored source may have handed the envoy to another bolt instead, which is as good.
-      const order = compareHeights(held, handOver.placement);
-      if (order > 0 || (order === 0 && held.owner !== handOver.from)) return [];
-      // The finding blames the agent's current owner, which has forgotten the acknowledged hand-over.
-      const source = healthy.find(({ id }) => id === held.owner) ?? handOver.by;
-      return { envoy, source, atUs: handOver.atUs };
-    });
-  }
-
-  /** Checks all agents after `quietUs` without steps. */
-  static atEnd(
-    envoys: readonly SimEnvoy[],
-    healthy: readonly SimProcess[],
-    nowUs: number,
-    quietUs: number,
-    all: readonly SimProcess[] = healthy,
-  ): Finding[] {
-    return envoys.flatMap((envoy): Finding[] => {
-      // An agent that never enrolled has no placement.
-      if (envoy.saved === null || !envoy.isHealthy() || isTakenOut(envoy, healthy, all)) return [];
-      if (hasLostItsName(envoy, healthy)) return [];
-      if (waitsByRule(envoy, envoys, healthy)) {
-        const [willing] = answersTo(envoy, envoys, healthy).willing;
-        if (willing === undefined || quietUs <= roundUs(envoy, healthy)) return [];
-        return [["I1", `${envoy.hostname} still waits to be admitted, and ${willing.name} would take it`]];
+  /** The machines that can find a bolt. A limitation is named only for a machine that it has really left unserved. */
+  #dueAmong({ servers, machines }: Side, quietUs: number): SimEnvoy[] {
+    const { judges, world } = this.#stage;
+    const { envoys, loop, processes } = world;
+    const wereOut = this.#facts.everOut();
+    return machines.filter((envoy) => {
+      // `unservedFindings` asks less for these two kinds of machines.
+      judges("I1 a machine waits for no operator", !waitsByRule(envoy, envoys, servers), "machine-unconfirmed", [
+        envoy,
+      ]);
+      judges("I1 a machine has kept its hostname", !hasLostItsName(envoy, servers), "hostname-taken", [envoy]);
+      const knowsNoMember = isStranded(envoy, servers, wereOut);
+      if (knowsNoMember || knowsOnlyClones(envoy, processes)) {
+        const isUnserved = unservedFindings([envoy], servers, loop.nowUs, quietUs, processes).length > 0;
+        const limitation = knowsNoMember ? "agent-knows-no-member" : "agent-at-clone";
+        return judges("I1 a machine knows the way to a member", false, isUnserved ? limitation : undefined, [envoy]);
       }
-      const by = servingBolts(envoy, healthy);
-      const names = by.map(({ name }) => name).join(", ");
-      if (by.length !== 1) return [["I1", `${envoy.hostname} is served by ${names === "" ? "nobody" : names}`]];
-      const genesis = by[0]?.bolt()?.roster.view().genesis;
-      if (genesis !== envoy.saved.receipt.message.genesis) {
-        return [["I1", `${envoy.hostname} is enrolled in another spanner than ${names}, which serves it`]];
-      }
-      const dueUs = servedWithin * (envoy.interval ?? Infinity);
-      const sinceUs = envoy.servedMs === null ? Infinity : nowUs - envoy.servedMs * 1_000;
-      if (quietUs <= dueUs || sinceUs <= dueUs) return [];
-      return [["I1", `${envoy.hostname} belongs to ${names} and has not been served for three intervals`]];
+      // A running machine that knows no address has lost its servers, however soon the run ends.
+      const knowsAddress = !this.#addresses.haveAllChanged(envoy, servers, world);
+      const limitation = envoy.isHealthy() ? "all-addresses-changed" : undefined;
+      return judges("I1 a machine knows the way to a member", knowsAddress, limitation, [envoy]);
     });
   }
 }
 
-/** Whether no bolt has to serve the agent. */
-function isExcused(
+/** Checks a served check-in, before its answer leaves. */
+export function servingFindings({ id, saved, hostname }: SimEnvoy, by: SimProcess): Finding[] {
+  if (saved === null) return [["I1", `serves ${hostname}, which holds no placement`]];
+  const held = saved.receipt.message.placement;
+  const found: Finding[] = [];
+  const record = by.bolt()?.ledger.get(id)?.record;
+  if (held.owner !== by.id) found.push(["I1", `serves ${hostname}, whose placement names another bolt`]);
+  if (record === undefined || !isSamePlacement(placementOf(record), held)) {
+    found.push(["I1", `serves ${hostname} by another placement than the agent holds`]);
+  }
+  return found;
+}
+
+/** Checks all agents after `quietUs` without steps. */
+export function unservedFindings(
+  envoys: readonly SimEnvoy[],
+  healthy: readonly SimProcess[],
+  nowUs: number,
+  quietUs: number,
+  all: readonly SimProcess[] = healthy,
+): Finding[] {
+  return envoys.flatMap((envoy): Finding[] => {
+    // An agent that never enrolled has no placement.
+    if (envoy.saved === null || !envoy.isHealthy() || isTakenOut(envoy, healthy, all)) return [];
+    if (hasLostItsName(envoy, healthy)) return [];
+    if (waitsByRule(envoy, envoys, healthy)) {
+      const [willing] = answersTo(envoy, envoys, healthy).willing;
+      if (willing === undefined || quietUs <= roundUs(envoy, healthy)) return [];
+      return [["I1", `${envoy.hostname} still waits to be admitted, and ${willing.name} would take it`]];
+    }
+    const by = servingBolts(envoy, healthy);
+    const names = by.map(({ name }) => name).join(", ");
+    if (by.length !== 1) return [["I1", `${envoy.hostname} is served by ${names === "" ? "nobody" : names}`]];
+    const genesis = by[0]?.bolt()?.roster.view().genesis;
+    if (genesis !== envoy.saved.receipt.message.genesis) {
+      return [["I1", `${envoy.hostname} is enrolled in another spanner than ${names}, which serves it`]];
+    }
+    const dueUs = servedWithin * (envoy.interval ?? Infinity);
+    const sinceUs = envoy.servedMs === null ? Infinity : nowUs - envoy.servedMs * 1_000;
+    if (quietUs <= dueUs || sinceUs <= dueUs) return [];
+    return [["I1", `${envoy.hostname} belongs to ${names} and has not been served for three intervals`]];
+  });
+}
+
+/** Whether some bolt has to serve the agent. */
+export function isOwedService(
   envoy: SimEnvoy,
   envoys: readonly SimEnvoy[],
   healthy: readonly SimProcess[],
   all: readonly SimProcess[],
 ): boolean {
   return (
-    !envoy.isHealthy() ||
-    isTakenOut(envoy, healthy, all) ||
-    waitsByRule(envoy, envoys, healthy) ||
-    hasLostItsName(envoy, healthy)
+    envoy.isHealthy() &&
+    !isTakenOut(envoy, healthy, all) &&
+    !waitsByRule(envoy, envoys, healthy) &&
+    !hasLostItsName(envoy, healthy)
   );
 }
 
@@ -192,7 +162,7 @@ function isExcused(
 export function isStranded({ saved }: SimEnvoy, healthy: readonly SimProcess[], wereOut: ReadonlySet<BoltId>): boolean {
   if (saved === null || saved.fallback === null) return false;
   const known = [saved.receipt.message.placement.owner, ...saved.fallback.message.endpoints.map(({ bolt }) => bolt)];
-  const members = healthy.filter((process) => process.status()?.phase === "member");
+  const members = membersAmong(healthy);
   const { genesis, placement } = saved.receipt.message;
   // A spanner that is founded anew takes in only the machines that its founder had.
   if (members.length > 0 && members.every((one) => one.genesis() !== genesis && one.id !== placement.owner))
@@ -280,7 +250,7 @@ function answersTo(
 ): { readonly willing: readonly SimProcess[]; readonly unwilling: readonly SimProcess[] } {
   if (saved === null) return { willing: [], unwilling: [] };
   const { issuer, envoy, hostname, placement } = saved.assignment.message;
-  const members = healthy.filter((process) => process.status()?.phase === "member");
+  const members = membersAmong(healthy);
   const owners = members.filter(({ id }) => id === placement.owner);
   const fallback = members.filter(({ id }) => saved.fallback?.message.endpoints.some(({ bolt }) => bolt === id));
   const isNameShared = envoys.some((other) => other.id !== envoy && other.saved?.receipt.message.hostname === hostname);

@@ -1,15 +1,19 @@
 /**
- * Oracle I21: a restored bolt that reaches its peers gets back the machines that its backup lacks, from their copies of
- * its fleet. Agents wait meanwhile (PL-21). Machines that run would soon hide a loss by checking in, so this is judged
- * as soon as the first is served.
+ * Checks that a restored bolt that reaches its peers gets back the machines that its backup lacks, from their copies of
+ * its fleet (I21). Agents wait meanwhile (PL-21). Machines that run would soon hide a loss by checking in, so this is
+ * judged as soon as the first is served.
  */
 import type { FleetKey, FleetRow } from "../../src/core/fleet-model/fleet-row.ts";
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import { shareKey, type SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
-import type { Finding } from "./roster-checks.ts";
 import { isEphemeral } from "../../src/core/pattern/ephemeral.ts";
+import type { Oracle, Stage } from "./oracle.ts";
+import type { Input } from "../../src/core/bolt/machine.ts";
+
+/** Agents wait for so many tier-1 intervals, unless `stale_after` is set. */
+const staleIntervals = 3;
 
 /** A restored bolt that has not been judged yet. */
 interface Recovery {
@@ -22,11 +26,21 @@ interface Recovery {
   readonly startedUs: number;
 }
 
-export class Recoveries {
+export class Recoveries implements Oracle {
+  readonly #stage: Stage;
   readonly #last = new Map<SimProcess, { readonly bolt: Bolt; readonly restores: number }>();
   readonly #open = new Map<SimProcess, Recovery>();
 
-  onStart(process: SimProcess, world: SimWorld): void {
+  constructor(stage: Stage) {
+    this.#stage = stage;
+  }
+
+  onInput(server: SimProcess, input: Input): void {
+    if (input.type === "start") this.#onStart(server);
+  }
+
+  #onStart(process: SimProcess): void {
+    const { judges, world } = this.#stage;
     const { disk, config } = process;
     const before = this.#last.get(process);
     const bolt = process.bolt();
@@ -38,44 +52,47 @@ export class Recoveries {
     }
     if (bolt === null) return;
     this.#last.set(process, { bolt, restores: disk.restores });
-    if (before === undefined || before.restores === disk.restores || isDisturbed(world, world.loop.nowUs)) return;
+    if (before === undefined || before.restores === disk.restores) return;
+    if (!judges("I21 a restored bolt starts undisturbed", !isDisturbed(world, world.loop.nowUs))) return;
     const inCopies = (): FleetRow[] => knownToPeers(process, bolt, before.bolt, world);
     const forgotten = inCopies().filter(
       ({ envoy, hostname }) => bolt.ledger.get(envoy) === undefined && bolt.ledger.holderOf(hostname) === undefined,
     );
-    const staleUs = world.loop.nowUs + (config.staleAfterUs ?? 3 * config.tier1Us);
+    const staleUs = world.loop.nowUs + (config.staleAfterUs ?? staleIntervals * config.tier1Us);
     if (forgotten.length > 0) this.#open.set(process, { forgotten, inCopies, staleUs, startedUs: world.loop.nowUs });
   }
 
   /** Judges a bolt when it first serves a forgotten hostname. By then it must have stored all that it got back. */
-  onServed({ hostname }: SimEnvoy, by: SimProcess, world: SimWorld): Finding[] {
-    const isForgotten = this.#open.get(by)?.forgotten.some((one) => one.hostname === hostname) === true;
-    return isForgotten ? this.#judge(by, world) : [];
+  onServing({ hostname }: SimEnvoy, by: SimProcess): void {
+    if (this.#open.get(by)?.forgotten.some((one) => one.hostname === hostname) === true) this.#judge(by);
   }
 
   /** Judges the bolts whose wait is over. */
-  check(world: SimWorld): (readonly [SimProcess, Finding])[] {
-    if (this.#open.size === 0) return [];
-    if (isDisturbed(world, world.loop.nowUs)) this.#open.clear();
-    return [...this.#open].flatMap(([process, { staleUs }]) =>
-      world.loop.nowUs < staleUs ? [] : this.#judge(process, world).map((finding) => [process, finding] as const),
-    );
+  check(): void {
+    if (this.#open.size === 0) return;
+    const { judges, world } = this.#stage;
+    if (!judges("I21 a recovery stays undisturbed", !isDisturbed(world, world.loop.nowUs))) this.#open.clear();
+    for (const [server, { staleUs }] of this.#open) if (world.loop.nowUs >= staleUs) this.#judge(server);
   }
 
-  #judge(process: SimProcess, world: SimWorld): Finding[] {
+  #judge(process: SimProcess): void {
+    const { judges, world } = this.#stage;
     const recovery = this.#open.get(process);
     const ledger = process.bolt()?.ledger;
     this.#open.delete(process);
-    if (ledger === undefined || recovery === undefined || isDisturbed(world, recovery.startedUs)) return [];
+    if (ledger === undefined || recovery === undefined) return;
+    if (!judges("I21 a recovery stays undisturbed", !isDisturbed(world, recovery.startedUs))) return;
     // It may learn at once, from its copy or by multicast, that its peers count as dead, and then waits for none.
     const view = process.bolt()?.roster.view();
-    if (view?.members.some(({ id }) => id !== process.id && !view.fenced.has(id)) !== true) return [];
+    const hasPeer = view?.members.some(({ id }) => id !== process.id && !view.fenced.has(id)) === true;
+    if (!judges("I21 a restored bolt has a living peer", hasPeer)) return;
     // It may have got an ephemeral machine back, which has signed off since.
     const left = world.envoys.filter(({ departures }) => departures.signedOffUs(process.id) >= recovery.startedUs);
     const lost = recovery.forgotten.find(
       ({ envoy }) => ledger.recordOrRemoval(envoy) === undefined && !left.some(({ id }) => id === envoy),
     );
-    return lost === undefined ? [] : [["I21", `was restored, and has not got ${lost.hostname} back from its peers`]];
+    if (lost !== undefined)
+      this.#stage.fail("I21", process, `was restored, and has not got ${lost.hostname} back from its peers`);
   }
 }
 

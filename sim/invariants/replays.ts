@@ -1,13 +1,13 @@
 /**
- * Oracle I20: what a server has recorded since the step `record` replays without a difference (HO-6). Each segment of
- * a recording begins with the image of the bolt, so this also shows that a bolt is the same after a restore (BO-6).
+ * Checks that what a server has recorded since the step `record` replays without a difference (I20, HO-6). Each
+ * segment begins with the image of the bolt, so this also shows that a bolt is the same after a restore (BO-6).
  */
 import { Bolt, type BoltImage } from "../../src/core/bolt/bolt.ts";
 import { firstDifference, replay, shown } from "../../src/core/driver/replay.ts";
 import type { AnyRequest } from "../../src/core/bolt/machine.ts";
 import type { Verifier } from "../../src/core/wire/signatures.ts";
 import type { Recording } from "../world/recordings.ts";
-import type { Finding } from "./roster-checks.ts";
+import { report, type Finding, type Oracle, type Stage } from "./oracle.ts";
 
 /** What is read here of the JSON of an input or an effect. */
 interface Outline {
@@ -17,6 +17,18 @@ interface Outline {
 }
 
 const valueCharacters = 200;
+
+export function replays(stage: Stage): Oracle {
+  const { world } = stage;
+  return {
+    atEnd() {
+      for (const server of world.processes) {
+        const recording = world.recordings.of(server.name);
+        if (recording !== undefined) report(stage, server, replayFindings(recording, world.signatures));
+      }
+    },
+  };
+}
 
 export function replayFindings(
   { lines, effects }: Pick<Recording, "lines" | "effects">,

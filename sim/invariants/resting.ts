@@ -1,13 +1,13 @@
 /**
- * Oracle I19 for a spanner at rest: each bolt sends one heartbeat in each tier-1 interval, on the streams of just those
- * peers that its multicast cannot reach (GS-7), compares rosters once in each tier-2 interval (GS-13), and gossips no more
- * than that.
+ * Checks the gossip of a spanner at rest (I19). Each bolt sends one heartbeat in each tier-1 interval, on the streams of
+ * just those peers that its multicast cannot reach (GS-7). It compares rosters once in each tier-2 interval (GS-13), and
+ * gossips no more than that.
  */
 import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
-import type { Finding } from "./roster-checks.ts";
-import { reachesByMulticast } from "./spreading.ts";
+import { isSmall, reachesByMulticast } from "./spreading.ts";
+import type { Oracle, Stage } from "./oracle.ts";
 
 /** The longest backoff, after which a bolt has done all that it put off during a fault. */
 const backoffUs = 66_000_000;
@@ -26,7 +26,8 @@ interface Beat {
   isSeen: boolean;
 }
 
-export class Resting {
+export class Resting implements Oracle {
+  readonly #stage: Stage;
   /** The members while they are at rest, and else nobody. */
   #members: readonly SimProcess[] = [];
   readonly #beats = new Map<SimProcess, Map<string, Beat>>();
@@ -36,9 +37,15 @@ export class Resting {
   #state: readonly unknown[] = [];
   #sinceUs = 0;
   /** These count only if the rest still lasts at the next check. */
-  #suspected: (readonly [SimProcess, Finding])[] = [];
+  #suspected: (readonly [SimProcess, string])[] = [];
 
-  watch(by: SimProcess, input: Input, nowUs: number, effects: readonly Effect[], world: SimWorld): void {
+  constructor(stage: Stage) {
+    this.#stage = stage;
+  }
+
+  onInput(by: SimProcess, input: Input, effects: readonly Effect[], nowUs: number): void {
+    const { world } = this.#stage;
+    if (world.envoys.length > 0) return;
     this.#followReloads(by, input, effects);
     if (!this.#members.includes(by) || this.#reloads.has(by)) return;
     const isAudit = (effect: Effect): boolean => effect.type === "call" && effect.request.type === "reconcile";
@@ -53,11 +60,12 @@ export class Resting {
       this.#offBeat(by, "exchange of rosters", by.config.tier2Us, nowUs, effects.some(isAudit)),
       ...effects.map((effect) => this.#needless(by, effect, world)),
     ];
-    for (const text of texts) if (text !== null) this.#suspected.push([by, ["I19", text]]);
+    for (const text of texts) if (text !== null) this.#suspected.push([by, text]);
   }
 
-  /** The findings since the last check; null if the spanner is not at rest. */
-  check(world: SimWorld): (readonly [SimProcess, Finding])[] | null {
+  check(): void {
+    const { judges, world } = this.#stage;
+    if (!hasOnlyGossip(world)) return;
     const { loop, calm, processes } = world;
     const members = processes.filter((one) => one.bolt()?.phase === "member");
     const state = members.flatMap((one) => [one.config, one.bolt()?.roster.digest()]);
@@ -70,7 +78,8 @@ export class Resting {
     this.#suspected = [];
     this.#members = isAtRest ? members : [];
     if (!isAtRest) this.#beats.clear();
-    return isAtRest ? found : null;
+    if (judges("I19 gossip at rest keeps its intervals", isAtRest))
+      for (const [by, text] of found) this.#stage.fail("I19", by, text);
   }
 
   #followReloads(by: SimProcess, input: Input, effects: readonly Effect[]): void {
@@ -122,6 +131,11 @@ export class Resting {
     const isNeedless = type === "newest-beacon" || type === "fetch" || type === "offer";
     return isNeedless ? `makes the request ${type}, although nothing has changed` : null;
   }
+}
+
+/** Machines cause further heartbeats, so heartbeats are judged only in a small world without any. */
+export function hasOnlyGossip(world: SimWorld): boolean {
+  return isSmall(world) && world.envoys.length === 0;
 }
 
 /** Whether these are all members of one spanner, linked with each other, and with equal and complete rosters. */

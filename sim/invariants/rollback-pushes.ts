@@ -1,15 +1,16 @@
 /**
- * Oracle I18: when a bolt begins to serve a rollback that asks for a push, or skips one for a later version, it pushes
- * to each of its online agents whose catalog that changes.
+ * Checks that a rollback which asks for a push is pushed to each online agent whose catalog it changes (I18). That is
+ * due when a bolt begins to serve the rollback, or skips it for a later version.
  */
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
-import type { Effect } from "../../src/core/bolt/machine.ts";
+import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
 import type { Micros } from "../../src/core/kernel/time.ts";
 import type { LivePolicy } from "../../src/core/policy/live.ts";
 import type { PublishedPolicy } from "../../src/core/roster/view.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
-import type { Finding } from "./roster-checks.ts";
+import type { Oracle, Stage } from "./oracle.ts";
+import type { SimProcess } from "../world/process.ts";
 
 /**
  * A bolt whose next timer is at least this far away counts as having finished its pushes. A fixed time limit would be
@@ -23,35 +24,31 @@ interface Watched {
   readonly owed: Map<EnvoyId, string>;
 }
 
-export class RollbackPushes {
+export class RollbackPushes implements Oracle {
+  readonly #stage: Stage;
   readonly #bolts = new WeakMap<Bolt, Watched>();
 
-  /**
-   * Called after every step of a bolt. Strikes off the agents that were pushed or went offline, and reports the others
-   * once the bolt has nothing more to do. `acceptsAll` is false for a bolt with `policy.accept`.
-   */
-  watch(
-    bolt: Bolt,
-    envoys: readonly SimEnvoy[],
-    now: Micros,
-    effects: readonly Effect[],
-    acceptsAll = true,
-  ): Finding[] {
+  constructor(stage: Stage) {
+    this.#stage = stage;
+  }
+
+  /** Strikes off the agents that were pushed or went offline, and reports the others once the bolt has nothing more to do. */
+  onInput(server: SimProcess, _input: Input, effects: readonly Effect[], now: Micros): void {
+    const bolt = server.bolt();
+    if (bolt === null) return;
     const watched = this.#bolts.get(bolt);
     if (watched === undefined) this.#bolts.set(bolt, { policy: bolt.policy, owed: new Map() });
-    if (watched === undefined) return [];
-    if (watched.policy !== bolt.policy) onNewPolicy(watched, bolt, envoys, acceptsAll);
+    if (watched === undefined) return;
+    if (watched.policy !== bolt.policy)
+      onNewPolicy(watched, bolt, this.#stage.world.envoys, server.config.policyAccept === null);
     const { owed } = watched;
-    if (owed.size === 0) return [];
+    if (owed.size === 0) return;
     for (const effect of effects) if (effect.type === "push") owed.delete(effect.to);
     for (const envoy of owed.keys()) if (bolt.served.get(envoy)?.isOffline !== false) owed.delete(envoy);
-    if ((bolt.deadline()?.at ?? Infinity) < now + restUs) return [];
-    const left = [...owed.values()];
+    if ((bolt.deadline()?.at ?? Infinity) < now + restUs) return;
+    for (const hostname of owed.values())
+      this.#stage.fail("I18", server, `has not pushed version ${bolt.policy?.version}, a rollback, to ${hostname}`);
     owed.clear();
-    return left.map((hostname) => [
-      "I18",
-      `has not pushed version ${bolt.policy?.version}, a rollback, to ${hostname}`,
-    ]);
   }
 }
 

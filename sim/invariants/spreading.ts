@@ -1,18 +1,20 @@
 /**
- * Oracle I19: in a calm world a row that a bolt signs is pushed, and reaches every linked bolt without waiting for the
- * next heartbeat or audit. A row that names machines is never multicast (GS-25).
- * Without it a broken path would hide behind the slower ones.
+ * Checks that in a calm world a new row is pushed, and reaches every linked bolt without waiting for the next heartbeat
+ * or audit (I19). Otherwise a broken path would hide behind the slower ones. A row that names machines is never
+ * multicast (GS-25).
  */
 import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
-import type { Excuse } from "./excuses.ts";
-import type { Finding } from "./roster-checks.ts";
+import type { Oracle, Stage } from "./oracle.ts";
+import type { ScenarioEvent } from "../scenario/grammar.ts";
 
 /** A row whose push is missed is announced by an extra heartbeat, of which there is one a second, and is then fetched. */
 export const spreadsWithinUs = 3_000_000;
+/** A fetch takes so many round trips, which must fit into this time. */
 const roundTrips = 6;
+const fetchWithinUs = spreadsWithinUs / 3;
 /** By then failed exchanges are over, and bolts know who hears their multicast. */
 const calmBeforeUs = 15_000_000;
 /** A flood of rows is slowed down on purpose (BO-12). */
@@ -23,6 +25,10 @@ const heardAgainWithin = 8;
 const copiesMax = 3;
 /** Of many rows at once, a bolt may drop copies, or forget that it has heard them. */
 const burstRows = 8;
+/** A replayed heartbeat counts as heard for so many intervals. */
+const heardForIntervals = 3;
+/** The most servers of a world in which gossip is judged, because the cost grows with their square. */
+const serversMax = 24;
 /** These rows name machines. */
 const privateKinds = new Set(["pin", "stage", "rollout", "pause"]);
 
@@ -40,24 +46,25 @@ interface Written {
   readonly heardAfter: Map<SimProcess, number>;
 }
 
-export class Spreading {
+export class Spreading implements Oracle {
+  readonly #stage: Stage;
   #written: Written[] = [];
   /** Until when a replay may make a bolt believe that it hears the multicast of another segment. */
   #misledUntilUs = 0;
-  readonly #onExcuse: Excuse;
-  readonly #judges: (assertion: string, isDue: boolean) => boolean;
 
-  constructor(onExcuse: Excuse, judges: (assertion: string, isDue: boolean) => boolean) {
-    this.#onExcuse = onExcuse;
-    this.#judges = judges;
+  constructor(stage: Stage) {
+    this.#stage = stage;
   }
 
-  /** A replayed heartbeat counts as heard for three intervals. */
-  onReplay({ loop, processes }: SimWorld): void {
-    this.#misledUntilUs = loop.nowUs + 3 * longestHeartbeatUs(processes) + calmBeforeUs;
+  onEvent(event: ScenarioEvent): void {
+    if (!("fault" in event) || event.fault !== "replay") return;
+    const { loop, calm } = this.#stage.world;
+    this.#misledUntilUs = loop.nowUs + heardForIntervals * calm.heartbeatUs + calmBeforeUs;
   }
 
-  watch(by: SimProcess, input: Input, effects: readonly Effect[], world: SimWorld): Finding[] {
+  onInput(by: SimProcess, input: Input, effects: readonly Effect[]): void {
+    const { world } = this.#stage;
+    if (!isSmall(world)) return;
     if (input.type === "stored") this.#onStored(by, input, effects, world);
     if (input.type === "message" && input.via === "multicast" && input.message.type === "row") {
       const written = this.#find(input.message.row);
@@ -67,11 +74,10 @@ export class Spreading {
     for (const effect of effects) {
       if (effect.type !== "multicast" || effect.message.type !== "row") continue;
       const { body } = effect.message.row.message;
-      if (privateKinds.has(body.kind)) return [["I19", `multicasts a ${body.kind}`]];
+      if (privateKinds.has(body.kind)) return this.#stage.fail("I19", by, `multicasts a ${body.kind}`);
       const copies = this.#find(effect.message.row)?.copies;
       copies?.set(by, 1 + (copies.get(by) ?? 0));
     }
-    return [];
   }
 
   #find({ message }: SignedRow): Written | undefined {
@@ -112,41 +118,54 @@ export class Spreading {
   }
 
   /** Judges the rows whose time is over. */
-  check({ loop, conditions, processes, calm }: SimWorld): (readonly [SimProcess, Finding])[] {
-    if (this.#written.length === 0) return [];
-    const { nowUs } = loop;
-    const calmUs = calm.clearForUs("links");
+  check(): void {
+    const { judges, world } = this.#stage;
+    if (this.#written.length === 0 || !isSmall(world)) return;
+    const { nowUs } = world.loop;
+    const calmUs = world.calm.clearForUs("links");
     const isBurst = this.#written.length > burstRows;
     const due = this.#written.filter(({ atUs }) => atUs + spreadsWithinUs <= nowUs);
     this.#written = this.#written.slice(due.length);
-    return due.flatMap(({ row: { message }, by, atUs, peers, unpushed, copies, heardAfter }) => {
-      if (!this.#judges("I19 a new row spreads at once", calmUs >= nowUs - atUs + calmBeforeUs && isAtWork(by)))
-        return [];
-      const what = `a row of the kind ${message.body.kind}`;
-      for (const [sender, count] of isBurst ? [] : copies) {
-        const most = heardAfter.get(sender) ?? copiesMax;
-        if (count > most || (sender === by && count < most))
-          return [
-            [
-              sender,
-              ["I19", `multicasts ${what} too ${count > most ? "often" : "seldom"}; copies: ${count}, due: ${most}`],
-            ] as const,
-          ];
-      }
-      return peers.flatMap((peer): (readonly [SimProcess, Finding])[] => {
-        const { minUs, spanUs } = conditions.link(by.index, peer.index);
-        const isNear = 2 * roundTrips * (minUs + spanUs) < spreadsWithinUs / 3;
-        const hasRow = peer.bolt()?.roster.get(message.id) !== undefined;
-        if (!isNear || (hasRow && !unpushed.includes(peer)) || !isAtWork(peer)) return [];
-        if (mayBeDrownedOut([by, peer], processes, calmUs - (nowUs - atUs))) {
-          this.#onExcuse("key-used-twice", [by, peer]);
-          return [];
-        }
-        if (hasRow) return [[by, ["I19", `does not push ${what} to ${peer.name}, which has to fetch it`]] as const];
-        return [[peer, ["I19", `lacks ${what} seconds after ${by.name} wrote it`]] as const];
-      });
-    });
+    for (const written of due) {
+      const calmBeforeRowUs = calmUs - (nowUs - written.atUs);
+      if (!judges("I19 a new row spreads at once", calmBeforeRowUs >= calmBeforeUs && isAtWork(written.by))) continue;
+      if (judges("I19 a row is not one of a burst", !isBurst) && !this.#checkCopies(written)) continue;
+      for (const peer of written.peers) this.#checkArrival(written, peer, calmBeforeRowUs);
+    }
   }
+
+  /** Returns whether each bolt has multicast the row as often as it should. */
+  #checkCopies({ row, by, copies, heardAfter }: Written): boolean {
+    for (const [sender, count] of copies) {
+      const most = heardAfter.get(sender) ?? copiesMax;
+      if (count === most || (count < most && sender !== by)) continue;
+      const how = count > most ? "often" : "seldom";
+      this.#stage.fail("I19", sender, `multicasts ${rowText(row)} too ${how}; copies: ${count}, due: ${most}`);
+      return false;
+    }
+    return true;
+  }
+
+  #checkArrival({ row, by, unpushed }: Written, peer: SimProcess, calmUs: number): void {
+    const { judges, world } = this.#stage;
+    const hasRow = peer.bolt()?.roster.get(row.message.id) !== undefined;
+    if (hasRow && !unpushed.includes(peer)) return;
+    const { minUs, spanUs } = world.conditions.link(by.index, peer.index);
+    const isNear = 2 * roundTrips * (minUs + spanUs) < fetchWithinUs;
+    if (!judges("I19 a peer is near and at work", isNear && isAtWork(peer))) return;
+    const isHeard = !mayBeDrownedOut([by, peer], world, calmUs);
+    if (!judges("I19 no clone drowns out a push", isHeard, "key-used-twice", [by, peer])) return;
+    if (hasRow) this.#stage.fail("I19", by, `does not push ${rowText(row)} to ${peer.name}, which has to fetch it`);
+    else this.#stage.fail("I19", peer, `lacks ${rowText(row)} seconds after ${by.name} wrote it`);
+  }
+}
+
+function rowText({ message }: SignedRow): string {
+  return `a row of the kind ${message.body.kind}`;
+}
+
+export function isSmall({ processes }: SimWorld): boolean {
+  return processes.length <= serversMax;
 }
 
 /** A simulated bolt hears the datagrams of its segment even if it sends none itself. */
@@ -163,13 +182,9 @@ function lacksPush(row: SignedRow, peer: SimProcess, hearsMulticast: boolean, ef
 }
 
 /** Whether a second server runs with the key of one of these, or may have until a few heartbeats ago. */
-function mayBeDrownedOut(servers: readonly SimProcess[], all: readonly SimProcess[], calmUs: number): boolean {
-  const isRecent = calmUs < heardAgainWithin * longestHeartbeatUs(all);
+function mayBeDrownedOut(servers: readonly SimProcess[], { processes: all, calm }: SimWorld, calmUs: number): boolean {
+  const isRecent = calmUs < heardAgainWithin * calm.heartbeatUs;
   return servers.some((one) => all.some((twin) => twin !== one && twin.id === one.id && (twin.isUp() || isRecent)));
-}
-
-function longestHeartbeatUs(all: readonly SimProcess[]): number {
-  return Math.max(...all.map(({ config }) => config.tier1Us));
 }
 
 /** Whether it is a member whose writes do not wait for its standby. */

@@ -74,7 +74,7 @@ function restoreImage(run: ScenarioRun, envoy: SimEnvoy, image: string, strike: 
   const disk = run.agentImages.get(image)?.get(envoy);
   if (disk === undefined) return;
   strike();
-  run.checker.agentRestored(envoy);
+  run.checker.onAgentRestored(envoy);
   envoy.crash();
   envoy.restore(disk);
   envoy.start();

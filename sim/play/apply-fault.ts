@@ -77,7 +77,6 @@ function applyDatagramFault(
     case "capture":
       return multicast.watch(run.bolt(fault.bolt).index);
     case "replay":
-      run.checker.datagramsReplayed();
       for (const { from, bytes } of multicast.captured(run.bolt(fault.bolt).index)) {
         for (const to of run.bolts(fault.to)) multicast.inject(to.index, from, bytes);
         strike(fault.to.length);
@@ -225,7 +224,7 @@ function applyDiskFault(
     case "lose-disk":
       strike();
       // What a primary may forget depends on its copy (I15).
-      if (run.pairOf(process) === undefined) run.checker.exempt(process);
+      if (run.pairOf(process) === undefined) run.checker.facts.noteRestore(process);
       process.crash(true);
       process.disk.rewind(firstImage);
       process.copies.restore();
@@ -236,7 +235,7 @@ function applyDiskFault(
     case "old-image":
     case "wipe":
       strike();
-      run.checker.exempt(process);
+      run.checker.facts.noteRestore(process);
       process.crash(false);
       process.disk.rewind(fault.fault === "wipe" ? firstImage : kept(fault.image));
       if (fault.fault === "old-image" && fault.notice === true)
@@ -264,8 +263,8 @@ function startClone(run: ScenarioRun, process: SimProcess, name: string, image: 
   const { addresses: _, tlsPin: __, caCertificate: ___, softwareVersion: ____, ...config } = process.config;
   const other = run.world.addBolt(name, config, 0, process);
   run.add(name, other);
-  run.checker.exempt(process);
-  run.checker.exempt(other);
+  run.checker.facts.noteRestore(process);
+  run.checker.facts.noteRestore(other);
   run.pairOf(process)?.follow(other);
   other.disk.restore(image);
   other.start();

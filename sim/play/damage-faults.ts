@@ -118,7 +118,7 @@ function loseTail(
   if (isCopy) process.copies.loseTail(tailOf(fault), strike);
   else {
     // What a primary may forget depends on its copy (I15).
-    if (run.pairOf(process) === undefined) run.checker.exempt(process);
+    if (run.pairOf(process) === undefined) run.checker.facts.noteRestore(process);
     const { count } = process.disk;
     process.disk.loseTail(tailOf(fault));
     strike(count - process.disk.count);
@@ -185,7 +185,7 @@ export function damageAgents(run: ScenarioRun, agents: readonly SimEnvoy[], faul
     envoy.crash();
     if (file === "work") envoy.restore({ ...envoy.image(), work: copies === "one" ? envoy.previousWork : null });
     else if (staysDown && envoy.saved !== null) {
-      run.checker.agentRestored(envoy);
+      run.checker.onAgentRestored(envoy);
       envoy.unreadable = envoy.unreadable === "key" ? "key" : file;
       run.log("note", "", `${envoy.hostname} does not start: STATE_CORRUPT`);
     }

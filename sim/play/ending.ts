@@ -5,6 +5,7 @@
  */
 import { append } from "../../src/core/kernel/collections.ts";
 import { isLost } from "../../src/core/roster/view.ts";
+import { canCopy } from "../invariants/copies.ts";
 import { limitations } from "../invariants/gen/limitations.ts";
 import { agentJitter, machinesApart } from "../invariants/placements.ts";
 import { endOf, endOfFault } from "../scenario/bounds.ts";
@@ -133,12 +134,6 @@ function whyUnable(server: SimProcess, run: ScenarioRun): string[] {
   return standby !== undefined && isWaiting && !canCopy(server, standby, run.world)
     ? [`which waits for its standby ${standby.name}`]
     : [];
-}
-
-/** Whether no fault keeps the standby from copying what its primary writes. */
-export function canCopy(primary: SimProcess, standby: SimProcess, { conditions }: SimWorld): boolean {
-  const isHindered = standby.isPaused() || standby.copies.isFull || standby.disk.fault !== "none";
-  return !isHindered && (standby.isUp() || !standby.isLeftDown) && canLink(primary, standby, conditions);
 }
 
 /** Only members pass anything on. Another server belongs to members only if it reaches all of them. */

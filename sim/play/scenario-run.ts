@@ -8,7 +8,7 @@ import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 import type { Secret } from "../../src/core/kernel/verified.ts";
 import { openSecret } from "../../src/core/driver/keys.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
-import type { Checker } from "../invariants/checker.ts";
+import { Checker } from "../invariants/checker.ts";
 import type { PairCheck } from "../invariants/copies.ts";
 import type { StoredCopies } from "../../src/adapters/store/stored-copies.ts";
 import { Model } from "../promises/model.ts";
@@ -89,18 +89,14 @@ export class ScenarioRun {
   readonly #pending = new Map<number, PendingRequest>();
   #nextRequest = 1;
 
-  constructor(scenario: Scenario, world: SimWorld, checker: Checker) {
+  constructor(scenario: Scenario, world: SimWorld) {
     this.scenario = scenario;
     this.world = world;
-    this.checker = checker;
-    this.load = needsLoadWatch(scenario) ? new LoadWatch(scenario, world, checker) : undefined;
-    this.model = new Model({
-      scenario,
-      world,
-      fail: (promise, server, text, concern) => checker.fail(promise, server?.name ?? "", text, concern),
-      excuse: checker.excuse,
-      judges: (assertion, isDue) => checker.judges(assertion, isDue),
-    });
+    this.checker = new Checker(scenario, world);
+    this.load = needsLoadWatch(scenario)
+      ? new LoadWatch(scenario, world, () => this.checker.onLoadSample())
+      : undefined;
+    this.model = new Model(this.checker);
     const reach = new Reach(world);
     this.convergence = new ConvergenceWatch(world, reach, this.model.history.events);
     const hasHadFault = (): boolean => this.strikes.hasBegun();
@@ -189,7 +185,7 @@ export class ScenarioRun {
   }
 
   addSecret(label: string, secret: Secret): void {
-    this.checker.addSecret(label, toHex(openSecret(secret)));
+    this.checker.facts.addSecret(label, toHex(openSecret(secret)));
   }
 
   #unanswered(): PendingRequest[] {
@@ -203,10 +199,10 @@ export class ScenarioRun {
 
   /** Registers acknowledged rows (I2) and secrets (I10) with the checker. */
   #passToChecker(by: SimProcess, request: AdminRequest, answer: AdminAnswer): void {
-    this.checker.checkText(by, JSON.stringify(answer));
+    this.checker.onText(by, JSON.stringify(answer));
     const genesis = by.bolt()?.roster.view().genesis ?? null;
     const promise = (what: string, row: RowId | null, admits: BoltId | null): void => {
-      if (row !== null) this.checker.acknowledge({ what: `${what} on ${by.name}`, by, genesis, row, admits });
+      if (row !== null) this.checker.facts.acknowledge({ what: `${what} on ${by.name}`, by, genesis, row, admits });
     };
     switch (answer.type) {
       case "founded":
@@ -228,7 +224,7 @@ export class ScenarioRun {
         return promise("the policy", answer.row, null);
       case "reassigned":
         if (request.type === "reassign" && !answer.dryRun)
-          this.checker.acknowledgeMove(by, { ...answer, from: request.from });
+          this.checker.facts.acknowledgeMove(by, { ...answer, from: request.from });
         return;
       case "taken-out":
         if (answer.dryRun) return;

@@ -9,20 +9,9 @@ import type { ScenarioEvent } from "../scenario/grammar.ts";
 import { orderIn } from "../world/orders.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
+import type { SentRequest } from "../invariants/oracle.ts";
 
-/** An order or a question that an operator sent to a running server. */
-export interface SentRequest {
-  /** The server that got it, and the life of its process. */
-  readonly to: SimProcess;
-  readonly epoch: number;
-  readonly request: AdminRequest;
-  readonly sentUs: number;
-  /** Null while no answer has come, and for good if the process died first. */
-  answer: AdminAnswer | null;
-  answeredUs: number | null;
-  /** Whether it may have been carried out, whatever the code of its refusal says. */
-  isUnconfirmed?: boolean;
-}
+export type { SentRequest };
 
 /** A server lost what it had stored between two moments, because its disk was emptied or restored from a backup. */
 export interface Rewind {

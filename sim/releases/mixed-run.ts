@@ -65,19 +65,20 @@ export function mixReleases(
     const own = Object.entries(newcomers?.each ?? {}).find(([pattern]) => matchesText(pattern, envoy.hostname));
     installer.installAgent(envoy, own?.[1].release ?? newcomers?.release ?? "current");
   };
-  checker.waives = (oracle, concern, bolt) => {
+  checker.precondition = (oracle, concern, bolt) => {
     if (
       installer.isMixed() &&
       !checker.judges(`${oracle} a finding while releases are mixed`, isAboutSafety(oracle, concern))
     )
-      return true;
-    const limitation = limitationFor(oracle, concern, oldest, history);
-    if (limitation !== null)
-      checker.excuse(
-        limitation,
-        world.processes.filter(({ name }) => bolt === "" || name === bolt),
-      );
-    return limitation !== null;
+      return false;
+    const limitation = limitationFor(oracle, concern, oldest, history) ?? undefined;
+    const concerned = world.processes.filter(({ name }) => bolt === "" || name === bolt);
+    return checker.judges(
+      `${oracle} a finding that the oldest release does not explain`,
+      limitation === undefined,
+      limitation,
+      concerned,
+    );
   };
   history.leavesUnconfirmed = ({ to, request, answer }) => {
     const mayBeLost = answer?.type === "refused" && lostAnswerCodes.includes(answer.refusal.code);

@@ -142,3 +142,8 @@ export function checkServers(scenario: Scenario, counted: readonly string[], com
   });
   for (const [name, { step }] of sitesOf(scenario)) add(name, ["steps", step, "site"]);
 }
+
+/** The moments of all steps and faults, and of the ends of faults. */
+export function momentsOfEvents({ steps }: Scenario): number[] {
+  return steps.flatMap((event) => ("fault" in event ? [event.at, endOfFault(event)] : event.at));
+}

@@ -13,7 +13,7 @@ import type { Micros } from "../../src/core/kernel/time.ts";
 import { allMarks } from "../../src/core/protocol/status.ts";
 import { noteTexts } from "../../src/core/rooms/context.ts";
 import { boundFields, withLimit, type Bound } from "../figures/bounds.ts";
-import { copyStates } from "../invariants/copies.ts";
+import { copyStates } from "./observed.ts";
 import { moment, name, names } from "./fields.ts";
 import { loadStateForms } from "./load-forms.ts";
 import { machineStateForms } from "./machine-state-forms.ts";

@@ -5,13 +5,11 @@
 import { required } from "../../src/core/kernel/assert.ts";
 import { secondUs } from "../../src/core/kernel/time.ts";
 import type { Complaint, Path } from "../../src/adapters/yaml/problem.ts";
-import type { Checker } from "../invariants/checker.ts";
-import { Service } from "../invariants/service.ts";
 import { benchCosts, forEachCost } from "../world/costs.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
-import { endOf, endOfFault } from "./bounds.ts";
+import { endOf, momentsOfEvents } from "./bounds.ts";
 import { stateOf } from "./expectations.ts";
 import type { Scenario } from "./grammar.ts";
 import { isLoadState, type BoltLoad, type ObservedLoad } from "./load-forms.ts";
@@ -83,19 +81,17 @@ export function observeLoad(world: SimWorld, watch: LoadWatch | undefined): Obse
 export class LoadWatch {
   readonly #scenario: Scenario;
   readonly #world: SimWorld;
-  readonly #checker: Checker;
+  readonly #onSample: () => void;
   readonly #causesUs: readonly number[];
-  readonly #service: Service;
   /** The totals of each bolt with a processor, at each look since it has one. */
   readonly #totals = new Map<SimProcess, Totals[]>();
   #allServedUs: number | null = null;
 
-  constructor(scenario: Scenario, world: SimWorld, checker: Checker) {
+  constructor(scenario: Scenario, world: SimWorld, onSample: () => void) {
     this.#scenario = scenario;
     this.#world = world;
-    this.#checker = checker;
-    this.#causesUs = scenario.steps.flatMap((event) => ("fault" in event ? [event.at, endOfFault(event)] : event.at));
-    this.#service = new Service(this.#causesUs);
+    this.#onSample = onSample;
+    this.#causesUs = momentsOfEvents(scenario);
     const endUs = endOf(scenario);
     this.#lookLater(secondUs * Math.max(1, Math.ceil(endUs / secondUs / looksMax)), endUs);
   }
@@ -164,7 +160,7 @@ export class LoadWatch {
     world.at(atUs, () => {
       this.#allServedUs = waitingAgents(world).length > 0 ? null : (this.#allServedUs ?? atUs);
       for (const [server, totals] of this.#totals) totals.push(this.#totalsOf(server));
-      for (const [{ name }, [oracle, text]] of this.#service.check(world)) this.#checker.fail(oracle, name, text);
+      this.#onSample();
       this.#lookLater(everyUs, endUs);
     });
   }

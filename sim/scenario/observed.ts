@@ -4,10 +4,13 @@ import type { Finding } from "../../src/adapters/status/finding.ts";
 import type { BoltJson, StatusJson } from "../../src/adapters/status/status-json.ts";
 import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 import type { RolloutBrief } from "../../src/core/protocol/rollouts.ts";
-import type { copyStates } from "../invariants/copies.ts";
 import type { ObservedLoad } from "./load-forms.ts";
 import type { MachineState } from "./machine-state-forms.ts";
 import type { Folders } from "./publish.ts";
+
+/** How the copy of a standby compares with the disk of its primary. */
+export const copyStates = ["none", "behind", "current", "diverged"] as const;
+export type CopyState = (typeof copyStates)[number];
 
 export interface ObservedRun {
   readonly folders: Folders;
@@ -68,7 +71,7 @@ export interface ObservedBolt {
   /** The most check-ins that it served in one second since that moment. */
   busiestSecond(sinceUs: number): number;
   /** The state of the copy that this bolt's standby keeps. */
-  copyState(): (typeof copyStates)[number] | undefined;
+  copyState(): CopyState | undefined;
 }
 
 export interface Serving {

@@ -4,7 +4,7 @@ import { shippedScenario } from "../../sim/host/files.ts";
 import { beginPlay } from "../../sim/play/play.ts";
 import type { Scenario } from "../../sim/scenario/grammar.ts";
 
-/** The findings of the oracles alone. A mixed run waives those about progress, so that is switched off. */
+/** The findings of the oracles alone. A mixed run skips those about progress, so that is switched off. */
 function findingsWith040(name: string): string {
   const written = shippedScenario(`regions/${name}.yaml`);
   const release = "0.4.0";
@@ -15,7 +15,7 @@ function findingsWith040(name: string): string {
     expect: [],
   };
   const playing = beginPlay(scenario, { seed: 1, inBytes: false, realCrypto: false, keepRecords: 0 });
-  playing.run.checker.waives = () => false;
+  playing.run.checker.precondition = null;
   const { violations } = playing.finish();
   return violations.map(({ oracle, text }) => `${oracle} ${text}`).join("\n");
 }

@@ -7,7 +7,7 @@ import { closureOf } from "../../../src/core/roster/ancestry.ts";
 import { answerFetch, answerReconcile, exchangeLimits, fetchMissing } from "../../../src/core/roster/exchange.ts";
 import { Roster } from "../../../src/core/roster/roster.ts";
 import type { SignedRow } from "../../../src/core/roster/row.ts";
-import type { Finding } from "../../invariants/roster-checks.ts";
+import type { Finding } from "../../invariants/oracle.ts";
 import { keyOfName } from "./bodies.ts";
 import { difference, differenceText } from "./difference.ts";
 import { exchange } from "./exchange-runner.ts";

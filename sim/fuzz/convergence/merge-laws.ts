@@ -5,7 +5,7 @@
  */
 import { hashText, mix32 } from "../../../src/core/kernel/random.ts";
 import { Roster } from "../../../src/core/roster/roster.ts";
-import type { Finding } from "../../invariants/roster-checks.ts";
+import type { Finding } from "../../invariants/oracle.ts";
 import { difference, differenceText } from "./difference.ts";
 import type { History, Written } from "./history.ts";
 import { conclusions, readings } from "./readings.ts";

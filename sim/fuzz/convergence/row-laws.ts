@@ -6,7 +6,7 @@ import { required } from "../../../src/core/kernel/assert.ts";
 import { decodeProfile } from "../../../src/core/roster/profile.ts";
 import { Roster } from "../../../src/core/roster/roster.ts";
 import type { RowHeader } from "../../../src/core/roster/row.ts";
-import type { Finding } from "../../invariants/roster-checks.ts";
+import type { Finding } from "../../invariants/oracle.ts";
 import { keyOfName } from "./bodies.ts";
 import { difference, differenceText } from "./difference.ts";
 import { signedRow, type History } from "./history.ts";

@@ -9,6 +9,7 @@ import { FleetTree } from "../../../src/core/fleet-model/fleet-tree.ts";
 import { required } from "../../../src/core/kernel/assert.ts";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import { playLines } from "../../support/play-lines.ts";
+import { stageOf } from "../../support/stage.ts";
 
 const two = [
   "name: two",
@@ -44,19 +45,28 @@ test("SM-9 I13 another fleet under a version that its author told, or none where
   const b1 = verdict.run.bolt("b1");
   const b2 = verdict.run.bolt("b2");
   const own = fleetOf(verdict, "b1");
-  const fleets = new Fleets();
-  expect(fleets.check(b1, 0)).toEqual([]);
-  expect(fleets.check(b2, 0)).toEqual([]);
+  const stage = stageOf(verdict.run);
+  const fleets = new Fleets(stage);
+  const { loop } = stage.world;
+  const startUs = loop.nowUs;
+  fleets.check({ active: [b1, b2] });
+  expect(stage.found()).toEqual([]);
   const wrong = { version: own.version, tree: FleetTree.empty } as FleetHistory;
   const liar = holding(b2, (author) => (author === b1.id ? wrong : null));
-  expect(fleets.check(liar, 0)).toEqual([["I13", expect.stringContaining("differs from another with its version")]]);
-  expect(fleets.atEnd([b1, b2], 100_000_000)).toEqual([]);
-  expect(fleets.atEnd([b1, liar], 10_000_000)).toEqual([]);
-  expect(fleets.atEnd([b1, liar], 100_000_000)).toEqual([
-    [liar, ["I13", expect.stringMatching(/^does not hold the fleet of b1 as it is; its copy lacks web/u)]],
+  fleets.check({ active: [liar] });
+  expect(stage.found()).toEqual([expect.stringMatching(/^I13 b2: .*differs from another with its version/u)]);
+  const foundAfter = (holder: SimProcess, laterUs: number): string[] => {
+    loop.nowUs = startUs + laterUs;
+    fleets.atEnd({ sides: [{ servers: [b1, holder], apart: [], machines: [] }] });
+    return stage.found();
+  };
+  expect(foundAfter(liar, 10_000_000)).toEqual([]);
+  expect(foundAfter(b2, 100_000_000)).toEqual([]);
+  expect(foundAfter(liar, 100_000_000)).toEqual([
+    expect.stringMatching(/^I13 b2: does not hold the fleet of b1 as it is; its copy lacks web/u),
   ]);
   const empty = holding(b2, () => null);
-  expect(fleets.atEnd([b1, empty], 100_000_000)).toHaveLength(1);
+  expect(foundAfter(empty, 100_000_000)).toHaveLength(1);
 });
 
 test("SM-9 I13 answers that differ at one vector are reported", () => {

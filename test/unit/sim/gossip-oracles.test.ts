@@ -7,6 +7,7 @@ import { Resting } from "../../../sim/invariants/resting.ts";
 import { Spreading } from "../../../sim/invariants/spreading.ts";
 import { required } from "../../../src/core/kernel/assert.ts";
 import { playLines } from "../../support/play-lines.ts";
+import { stageOf } from "../../support/stage.ts";
 
 const calmPair = [
   "name: two",
@@ -25,10 +26,8 @@ test("SM-9 I19 a row that a linked bolt lacks after seconds is reported, unless 
   const { world } = run;
   const b1 = run.bolt("b1");
   const findingsAfter = (hasFault: boolean): unknown => {
-    const spreading = new Spreading(
-      () => undefined,
-      (_, isDue) => isDue,
-    );
+    const stage = stageOf(run);
+    const spreading = new Spreading(stage);
     if (hasFault) world.calm.disturb({ cause: "loss", scope: "server" });
     world.ask(b1, { type: "invite", ttlMs: 60_000, bound: null, dryRun: false }, () => undefined);
     const roster = required(b1.bolt(), "b1 is down").roster;
@@ -37,26 +36,33 @@ test("SM-9 I19 a row that a linked bolt lacks after seconds is reported, unless 
     const real = required(roster.ofAuthor(b1.id).at(-1), "b1 wrote no row");
     const neverSent = { ...real, message: { ...real.message, id: "0".repeat(64) } };
     const stored = { type: "stored", ticket: 0, signed: [{ type: "row", row: neverSent }] };
-    spreading.watch(b1, stored as never, [], world);
+    spreading.onInput(b1, stored as never, []);
     world.run(world.loop.nowUs + 4_000_000);
-    return spreading.check(world).map(([{ name }, finding]) => [name, finding]);
+    spreading.check();
+    return stage.found();
   };
-  expect(findingsAfter(false)).toEqual([["b2", ["I19", "lacks a row of the kind mint seconds after b1 wrote it"]]]);
+  expect(findingsAfter(false)).toEqual(["I19 b2: lacks a row of the kind mint seconds after b1 wrote it"]);
   expect(findingsAfter(true)).toEqual([]);
 });
 
 test("SM-9 I19 a bolt at rest that misses a heartbeat, or fetches rows, is reported", () => {
   const { run } = playLines(calmPair.slice(0, 5).concat("settle: 10s"));
   const { world } = run;
-  const resting = new Resting();
-  expect(resting.check(world)).toBeNull();
+  const stage = stageOf(run);
+  const resting = new Resting(stage);
+  const fetches = (): void =>
+    resting.onInput(run.bolt("b1"), { type: "due" }, [{ type: "call", request: { type: "fetch" } } as never], 0);
+  resting.check();
+  fetches();
   world.run(world.loop.nowUs + 90_000_000);
-  expect(resting.check(world)).toEqual([]);
-  resting.watch(run.bolt("b1"), { type: "due" }, 0, [{ type: "call", request: { type: "fetch" } } as never], world);
-  resting.watch(run.bolt("b1"), { type: "due" }, 7_000_000, [], world);
-  expect(resting.check(world)?.map(([, [, text]]) => text)).toEqual([
-    "makes the request fetch, although nothing has changed",
-    "has not begun its periodic heartbeat in time, although no fault is in force; it is due every 5 s, and 7.0 s have passed",
+  resting.check();
+  expect(stage.found()).toEqual([]);
+  fetches();
+  resting.onInput(run.bolt("b1"), { type: "due" }, [], 7_000_000);
+  resting.check();
+  expect(stage.found()).toEqual([
+    "I19 b1: makes the request fetch, although nothing has changed",
+    "I19 b1: has not begun its periodic heartbeat in time, although no fault is in force; it is due every 5 s, and 7.0 s have passed",
   ]);
 });
 
@@ -71,7 +77,9 @@ test("SM-9 I19 a bolt that was not seen to ask about a silent peer is reported",
     "settle: 30s",
   ]);
   expect(violations).toEqual([]);
-  expect(new Inquiries().check(run.world)[0]?.[1]).toEqual(["I19", "lets b3 go stale without asking another bolt"]);
+  const stage = stageOf(run);
+  new Inquiries(stage).check();
+  expect(stage.found()[0]).toBe("I19 b1: lets b3 go stale without asking another bolt");
 });
 
 test("SM-9 I20 a recording that lacks steps is reported", () => {

@@ -1,11 +1,13 @@
 /** Oracles report planted violations. */
 import { expect, test } from "vitest";
-import { loadFindings, stateFindings } from "../../../sim/invariants/bounds.ts";
+import { loadFindings } from "../../../sim/invariants/bounds.ts";
 import { Counts } from "../../../sim/invariants/counts.ts";
-import { IdleBolts, strandedFindings } from "../../../sim/invariants/idle-bolts.ts";
+import { stateFindings, strandedFindings } from "../../../sim/invariants/final-state.ts";
+import { handOvers } from "../../../sim/invariants/hand-overs.ts";
+import { IdleBolts } from "../../../sim/invariants/idle-bolts.ts";
 import { memoryOf } from "../../../sim/invariants/leaks.ts";
 import { ownersOf, probesOf, scanFindings } from "../../../sim/invariants/owners.ts";
-import { Placements } from "../../../sim/invariants/placements.ts";
+import { Placements, servingFindings, unservedFindings } from "../../../sim/invariants/placements.ts";
 import { Recoveries } from "../../../sim/invariants/recoveries.ts";
 import type { SimEnvoy } from "../../../sim/world/envoy.ts";
 import type { SimProcess } from "../../../sim/world/process.ts";
@@ -14,6 +16,7 @@ import type { Placement } from "../../../src/core/fleet-model/placement.ts";
 import { required } from "../../../src/core/kernel/assert.ts";
 import type { Roster } from "../../../src/core/roster/roster.ts";
 import { playLines } from "../../support/play-lines.ts";
+import { stageOf } from "../../support/stage.ts";
 
 const three = [
   "name: three",
@@ -61,16 +64,16 @@ test("SM-9 I9 what is over its bound is reported, wherever in the state it lies"
 test("SM-9 I1 who serves by another placement than the agent holds is reported, and whom nobody serves", () => {
   const { process, envoy } = boltOf("b1");
   const other = boltOf("b2").process;
-  expect(Placements.served(envoy, process)).toEqual([]);
-  expect(Placements.served(envoy, other).map(([oracle]) => oracle)).toEqual(["I1", "I1"]);
+  expect(servingFindings(envoy, process)).toEqual([]);
+  expect(servingFindings(envoy, other).map(([oracle]) => oracle)).toEqual(["I1", "I1"]);
   const now = required(envoy.servedMs, "the agent was never served") * 1_000 + 10_000_000;
-  expect(Placements.atEnd([envoy], [process], now, 60_000_000)).toEqual([]);
-  expect(Placements.atEnd([envoy], [other], now, 60_000_000)).toEqual([
+  expect(unservedFindings([envoy], [process], now, 60_000_000)).toEqual([]);
+  expect(unservedFindings([envoy], [other], now, 60_000_000)).toEqual([
     ["I1", "web1.b1.example.com is served by nobody"],
   ]);
   const late = ["I1", "web1.b1.example.com belongs to b1 and has not been served for three intervals"];
-  expect(Placements.atEnd([envoy], [process], now + 10_000_000, 60_000_000)).toEqual([late]);
-  expect(Placements.atEnd([envoy], [process], now + 10_000_000, 15_000_000)).toEqual([]);
+  expect(unservedFindings([envoy], [process], now + 10_000_000, 60_000_000)).toEqual([late]);
+  expect(unservedFindings([envoy], [process], now + 10_000_000, 15_000_000)).toEqual([]);
 });
 
 test("SM-9 I1 a machine that one bolt has admitted is reported once it has had time to ask all", () => {
@@ -89,7 +92,7 @@ test("SM-9 I1 a machine that one bolt has admitted is reported once it has had t
   ]);
   const { envoys, processes, loop } = run.world;
   const healthy = processes.filter((one) => one.isUp());
-  const findingsAfter = (quietUs: number): unknown => Placements.atEnd(envoys, healthy, loop.nowUs, quietUs);
+  const findingsAfter = (quietUs: number): unknown => unservedFindings(envoys, healthy, loop.nowUs, quietUs);
   expect(findingsAfter(70_000_000)).toEqual([]);
   expect(findingsAfter(80_000_000)).toEqual([["I1", expect.stringContaining("still waits to be admitted")]]);
 });
@@ -124,26 +127,35 @@ test("SM-9 I1 beside a clone, the machines of the other bolts are judged", () =>
 });
 
 test("SM-9 I5 a placement that falls on an agent's disk is reported, unless an older disk was put in", () => {
-  const { envoy } = boltOf("b1");
-  const placements = new Placements();
-  expect(placements.onSaved(envoy)).toEqual([]);
-  envoy.saved = placedAt(envoy, { generation: 0 });
-  expect(placements.onSaved(envoy)).toEqual([
-    ["I5", "web1.b1.example.com has stored an earlier placement than it had"],
-  ]);
-  envoy.saved = placedAt(envoy, { generation: -1 });
-  placements.onRestored(envoy);
-  expect(placements.onSaved(envoy)).toEqual([]);
+  const stage = stageOf(playLines(three).run);
+  const envoy = required(stage.world.envoys[0], "no agent enrolled");
+  const placements = new Placements(stage, stage.facts);
+  const foundAt = (generation: number): string[] => {
+    envoy.saved = placedAt(envoy, { generation });
+    placements.onPlaceSaved(envoy);
+    return stage.found();
+  };
+  expect(foundAt(1)).toEqual([]);
+  expect(foundAt(0)).toEqual(["I5: web1.b1.example.com has stored an earlier placement than it had"]);
+  placements.onAgentRestored(envoy);
+  expect(foundAt(-1)).toEqual([]);
 });
 
 test("SM-9 I2 a hand-over that was acknowledged and never reached its agent is reported", () => {
-  const { process, envoy } = boltOf("b1");
-  const { placement } = placedAt(envoy, {}).receipt.message;
-  const placements = new Placements();
-  placements.acknowledge(process, { envoy: envoy.id, placement }, 0);
-  expect(placements.lostHandOvers([envoy], [process])).toEqual([]);
-  placements.acknowledge(process, { envoy: envoy.id, placement: { ...placement, generation: 2 } }, 0);
-  expect(placements.lostHandOvers([envoy], [process])).toEqual([{ envoy, source: process, atUs: 0 }]);
+  const { run } = playLines(three);
+  const stage = stageOf(run);
+  const b1 = run.bolt("b1");
+  const envoy = required(run.world.envoys[0], "no agent enrolled");
+  const foundAfter = (over: Partial<Placement>): string[] => {
+    stage.facts.acknowledgeMove(b1, { envoy: envoy.id, placement: placedAt(envoy, over).receipt.message.placement });
+    const sides = [{ servers: [b1], apart: [], machines: [envoy] }];
+    handOvers(stage, stage.facts).atEnd?.({ sides, pending: [], quietUs: 0, hasClones: false });
+    return stage.found();
+  };
+  expect(foundAfter({})).toEqual([]);
+  expect(foundAfter({ generation: 2 })).toEqual([
+    "I2 b1: handed web1.b1.example.com over, and its agent never heard of it",
+  ]);
 });
 
 test("SM-9 I2 a row that only the disk of a switched off machine has is missed by nobody", () => {
@@ -170,18 +182,27 @@ test("SM-9 I8 a bolt that counts who is elsewhere, or does not count who is ther
   const core = run.bolts(["b1", "b2", "b3"]);
   const { envoys } = run.world;
   const first = required(envoys[0], "no agent enrolled");
-  expect(Counts.atEnd(envoys, core)).toEqual([]);
-  const onMove = (lags: boolean): unknown => Counts.served(first, b2, core, () => lags);
-  expect(onMove(false)).toEqual([]);
+  const stage = stageOf(run);
+  const counts = new Counts(stage, stage.facts);
+  const onMove = (): string[] => {
+    counts.onServing(first, b2);
+    return stage.found();
+  };
+  const atEnd = (): string[] => {
+    counts.atEnd({ sides: [{ servers: core, apart: [], machines: envoys }] });
+    return stage.found();
+  };
+  expect([...atEnd(), ...onMove()]).toEqual([]);
 
   // The agent's disk says that it went on to b2; b1 has not noticed, and b2 neither.
   first.saved = placedAt(first, { generation: 2, owner: b2.id });
-  expect(onMove(true)).toEqual([]);
-  expect(onMove(false)).toEqual([[b1, ["I8", "still counts web1.b1.example.com, which b2 serves"]]]);
-  expect(Counts.atEnd(envoys, core)).toEqual([
-    [b1, ["I8", "counts web1.b1.example.com, which is not there"]],
-    [b2, ["I8", "does not count web1.b1.example.com, which is there"]],
+  expect(onMove()).toEqual(["I8 b1: still counts web1.b1.example.com, which b2 serves"]);
+  expect(atEnd()).toEqual([
+    "I8 b1: counts web1.b1.example.com, which is not there",
+    "I8 b2: does not count web1.b1.example.com, which is there",
   ]);
+  stage.facts.noteRestore(b1);
+  expect(onMove()).toEqual([]);
 });
 
 test("SM-9 I8 an envoy that was put back may be with two bolts while the one before has the higher triple", () => {
@@ -191,12 +212,13 @@ test("SM-9 I8 an envoy that was put back may be with two bolts while the one bef
   const atFirst = required(envoy.saved, "the agent has no placement");
   const adopted = (generation: number): SimEnvoy["saved"] => placedAt(envoy, { generation, owner: run.bolt("b2").id });
   const played = (generation: number): boolean[] => {
-    const placements = new Placements();
+    const stage = stageOf(run);
+    const counts = new Counts(stage, stage.facts);
     envoy.saved = atFirst;
-    if (generation !== 1) placements.onRestored(envoy);
+    if (generation !== 1) counts.onAgentRestored(envoy);
     return [adopted(generation), atFirst, atFirst].map((saved) => {
       envoy.saved = saved;
-      return placements.hadTwoOwners(envoy, processes);
+      return counts.hadTwoOwners(envoy, processes);
     });
   };
   expect(played(0)).toEqual([false, true, false]);
@@ -249,17 +271,19 @@ test("SM-9 I21 a restored bolt that lacks a machine which its peers know is repo
     ]);
     const { world } = run;
     const b1 = run.bolt("b1");
-    const recoveries = new Recoveries();
-    recoveries.onStart(b1, world);
+    const stage = stageOf(run);
+    const recoveries = new Recoveries(stage);
+    recoveries.onInput(b1, { type: "start" } as never);
     b1.crash(false);
     b1.disk.rewind(required(run.images.get("old"), "no backup was taken"));
     b1.start();
-    recoveries.onStart(b1, world);
+    recoveries.onInput(b1, { type: "start" } as never);
     world.run(world.loop.nowUs + 1);
     if (isDisturbed) run.bolt("b2").restart();
-    return recoveries.onServed(required(world.envoys[0], "no agent enrolled"), b1, world);
+    recoveries.onServing(required(world.envoys[0], "no agent enrolled"), b1);
+    return stage.found();
   };
-  expect(findingsWith(false)).toEqual([["I21", expect.stringContaining("back from its peers")]]);
+  expect(findingsWith(false)).toEqual([expect.stringMatching(/^I21 b1: .*back from its peers/u)]);
   expect(findingsWith(true)).toEqual([]);
 });
 
@@ -274,17 +298,18 @@ test("SM-9 I24 work that nothing will end is reported, and so is what a bolt rem
 });
 
 test("SM-9 I24 a needless request is reported in an idle fleet, unless an operator has asked for something", () => {
-  const { world } = playLines([...three.slice(0, -1), "settle: 3m"]).run;
-  const [b1, b2] = world.processes as [SimProcess, SimProcess];
-  const idle = new IdleBolts();
-  const after = (input: object, bolt: unknown, type: string) => [
-    ...idle.watch(b1, input as never, [{ type: "call", to: { bolt }, request: { type } } as never], world.loop.nowUs),
-    ...(idle.check(world) ?? []).map(([, finding]) => finding),
-  ];
-  expect(idle.check(world)).toEqual([]);
+  const stage = stageOf(playLines([...three.slice(0, -1), "settle: 3m"]).run);
+  const [b1, b2] = stage.world.processes as [SimProcess, SimProcess];
+  const idle = new IdleBolts(stage);
+  const after = (input: object, bolt: unknown, type: string): string[] => {
+    idle.onInput(b1, input as never, [{ type: "call", to: { bolt }, request: { type } } as never]);
+    idle.check();
+    return stage.found();
+  };
+  idle.check();
   expect(after({ type: "due" }, b2.id, "reconcile")).toEqual([]);
-  expect(after({ type: "due" }, undefined, "reconcile")).toEqual([["I24", "sends a message to nobody"]]);
+  expect(after({ type: "due" }, undefined, "reconcile")).toEqual(["I24 b1: sends a message to nobody"]);
   const thrice = [1, 2, 3].map(() => after({ type: "due" }, b2.id, "fleet"));
-  expect(thrice).toEqual([[], [], [["I24", "asks for fleet again and again while the fleet is idle"]]]);
+  expect(thrice).toEqual([[], [], ["I24 b1: asks for fleet again and again while the fleet is idle"]]);
   expect(after({ type: "request", request: { admin: {} } }, b2.id, "fleet")).toEqual([]);
 });

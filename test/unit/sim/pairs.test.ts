@@ -33,10 +33,10 @@ test("a standby counts each machine once within seconds after its primary has co
 test("SM-9 I14 a copy with a record that its primary never had is reported", () => {
   const run = playUntil(shippedScenario("standby/disk-lost.yaml"), options, 30_000_000);
   const pair = required(run.pairs[0], "the scenario has no pair");
-  pair.finish([], 0);
+  pair.atEnd({ sides: [], quietUs: 0 });
   expect({ state: pair.state(), violations: run.checker.violations() }).toEqual({ state: "current", violations: [] });
   pair.standby.copies.stored.whole.get(pair.primary.id)?.apply([{ type: "setting", name: "planted", value: "1" }]);
-  pair.finish([], 0);
+  pair.atEnd({ sides: [], quietUs: 0 });
   expect(run.checker.violations()).toMatchObject([{ oracle: "I14", bolt: "b2" }]);
 });
 

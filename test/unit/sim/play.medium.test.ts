@@ -16,6 +16,7 @@ import { RosterScript } from "../../support/roster-builder.ts";
 import { keyOf } from "../../support/toy-signatures.ts";
 import { unsigned } from "../../support/verified.ts";
 import { endingOf } from "../../../sim/play/ending.ts";
+import { stageOf } from "../../support/stage.ts";
 
 const three = [
   "name: three",
@@ -110,11 +111,10 @@ test("SM-9 I2 I10 a promise that is not kept and a secret that shows are reporte
   const [b1] = run.world.processes;
   if (b1 === undefined) throw new Error("the run has no bolts");
   const genesis = b1.bolt()?.roster.view().genesis ?? null;
-  const checker = new Checker();
-  checker.attach(run.world);
-  checker.acknowledge({ what: "a row nobody has", by: b1, genesis, row: "f".repeat(64) as never, admits: null });
-  checker.addSecret("name of b1", toHex(new Uint8Array([7])));
-  checker.checkText(b1, "the secret is 07");
+  const checker = new Checker(run.scenario, run.world);
+  checker.facts.acknowledge({ what: "a row nobody has", by: b1, genesis, row: "f".repeat(64) as never, admits: null });
+  checker.facts.addSecret("name of b1", toHex(new Uint8Array([7])));
+  checker.onText(b1, "the secret is 07");
   const oracles = checker.finish(endingOf(run).sides, ["an invite on b1"]).map(({ oracle }) => oracle);
   expect(oracles).toContain("I2");
   expect(oracles).toContain("I10");
@@ -141,24 +141,40 @@ test("SM-9 I11 an age shown too young is reported, also where a relay made light
     const status = { bolts: [{ id: beacon.author, name: "author", ageMs }] };
     const keyring = { authors: new Map([[beacon.author, beacon]]) };
     const shown = { status: () => status, keyring: () => keyring, beaconAgeMs: () => ageMs };
-    return { id: keyOf(name), index, epoch: () => 1, clock: new SimClock(), ...shown } as unknown as SimProcess;
+    return {
+      id: keyOf(name),
+      name,
+      index,
+      bolt: () => ({}),
+      epoch: () => 1,
+      clock: new SimClock(),
+      ...shown,
+    } as unknown as SimProcess;
   };
   const found = (ageMs: number): string[] => {
-    const ages = new Ages();
     const author = process("author", 0, 0);
     const relay = process("relay", 1, 0);
     const asker = process("asker", 2, ageMs);
+    const loop = { nowUs: 0 };
+    const stage = stageOf({ world: { loop, processes: [asker] } } as never);
+    const ages = new Ages(stage);
+    const stepAt = (atUs: number, ...step: Parameters<Ages["onInput"]>): void => {
+      loop.nowUs = atUs;
+      ages.onInput(...step);
+    };
     const answer = { type: "beacon", beacon: signed, fresh: null, heldMs: 0 } as const;
-    ages.watch(author, 0, { type: "due" }, [{ type: "beacon", beacon, multicast: true, to: [] }]);
+    stepAt(0, author, { type: "due" }, [{ type: "beacon", beacon, multicast: true, to: [] }]);
     const say = { type: "beacon", beacon: signed } as const;
-    ages.watch(relay, 10_000, { type: "message", via: "multicast", from: null, heldMs: 0, message: say }, []);
-    ages.watch(relay, 30_000_000, { type: "due" }, [{ type: "respond", call: 1, answer }]);
-    ages.watch(asker, 30_020_000, { type: "reply", call: 1, outcome: { ok: true, reply: answer } }, []);
-    const oracles = ages.findings(asker, 30_020_000).map(([oracle]) => oracle);
-    expect(ages.isSuspect(asker, 30_020_000)).toBe(oracles.length > 0);
-    return oracles;
+    stepAt(10_000, relay, { type: "message", via: "multicast", from: null, heldMs: 0, message: say }, []);
+    stepAt(30_000_000, relay, { type: "due" }, [{ type: "respond", call: 1, answer }]);
+    stepAt(30_020_000, asker, { type: "reply", call: 1, outcome: { ok: true, reply: answer } }, []);
+    ages.check({ isThorough: false, inTurn: undefined, active: [] });
+    const periodic = stage.found();
+    ages.atEnd();
+    expect(stage.found()).toEqual(periodic);
+    return periodic;
   };
-  expect(found(0)).toEqual(["I11"]);
+  expect(found(0)).toEqual([expect.stringMatching(/^I11 asker/u)]);
   expect(found(29_990)).toEqual([]);
 });
 

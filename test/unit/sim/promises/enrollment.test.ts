@@ -93,7 +93,7 @@ describe("SM-9: the judges of enrollments", () => {
     const full = played([], undefined, "late", ", nodes: 1");
     reply(full, -1, "enroll", "yes");
     for (const at of [0, -1] as const) reply(full, at, "check-in", "yes");
-    full.model.audit([], 0);
+    full.checker.audit([], 0);
     expect(found(full)).toEqual([expect.stringContaining("as with 1 seats taken, and 2 were")]);
   });
 
@@ -101,10 +101,10 @@ describe("SM-9: the judges of enrollments", () => {
     const steps = ["do: enrol, on: b1, envoys: 9, hostname: 'db{n}.b1.example.com'"];
     const run = played(steps, "hostnames: 'web*', uses: 1", "late", ", nodes: 10");
     const server = run.bolt("b1");
-    run.model.check();
+    run.checker.check();
     const real = required(server.license(), "b1 runs");
     server.license = () => ({ ...real, blockedAtMs: (real.blockedAtMs ?? 0) + 1 });
-    run.model.check();
+    run.checker.check();
     expect(found(run)).toContain("P6 moves the end of its grace, and was never below 90%");
   });
 

@@ -97,7 +97,7 @@ describe("SM-9 the judges of members object to", () => {
     const run = begin();
     const request = { type: "remove", bolt: "b2", cut: null, recovery: null, dryRun: false } as const;
     run.model.onRequest(run.bolt("b1"), request)(secretly(run, request));
-    run.model.check();
+    run.checker.check();
     const envoy = required(run.world.envoys[0], "no machine");
     const judge = required(run.world.onBoltReply, "the model does not listen");
     const seen: Parameters<typeof judge>[] = [];
@@ -114,7 +114,7 @@ describe("SM-9 the judges of members object to", () => {
     const run = begin();
     secretly(run, { type: "reassign", envoy: "web1.b1.example.com", from: "b1", to: "b2", dryRun: false });
     secretly(run, { type: "pin", hostname: "db.example.com", to: "b2", dryRun: false });
-    run.model.audit([], 0);
+    run.checker.audit([], 0);
     expect(objections(run)).toMatch(/has handed web1.b1.example.com to b2, and no order/u);
     expect(objections(run)).toMatch(/pin was written without an order/u);
   });

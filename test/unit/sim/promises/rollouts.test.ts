@@ -105,7 +105,7 @@ const failing = `${plan}, harm: {does: fails}`;
 test("a rollout in which nothing is wrong passes, and one of a bad version says how far that got", () => {
   expect(violations(nothing, 0, plan, "4m")).toBe("");
   const { ok, run } = played(nothing, 0, failing);
-  expect({ ok, reaches: run.model.reaches() }).toEqual({ ok: true, reaches: [{ harms: "all", harmed: 1, of: 2 }] });
+  expect({ ok, reaches: run.checker.reaches() }).toEqual({ ok: true, reaches: [{ harms: "all", harmed: 1, of: 2 }] });
 });
 
 test("SM-9 a machine must not get a version before its wave, and a wave must not open before the bake's end", () => {

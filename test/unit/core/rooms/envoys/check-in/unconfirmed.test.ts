@@ -1,6 +1,6 @@
 /** Agents that show an assignment of a bolt which is out of the spanner. */
 import { expect, test } from "vitest";
-import { Placements } from "../../../../../../sim/invariants/placements.ts";
+import { unservedFindings } from "../../../../../../sim/invariants/placements.ts";
 import { firstPlacement, type Placement } from "../../../../../../src/core/fleet-model/placement.ts";
 import { required } from "../../../../../../src/core/kernel/assert.ts";
 import { signAdoptionRequest, signAssignment, signReceipt } from "../../../../../../src/core/wire/statements.ts";
@@ -147,7 +147,7 @@ test.each([
   ]);
   const { envoys } = run.world;
   for (const envoy of envoys) envoy.isUnconfirmed = true;
-  expect(Placements.atEnd(envoys, [run.bolt("b1")], 0, 0)).toEqual([["I1", "web.b2.example.com is served by nobody"]]);
+  expect(unservedFindings(envoys, [run.bolt("b1")], 0, 0)).toEqual([["I1", "web.b2.example.com is served by nobody"]]);
 });
 
 test("KE-15 the runs of one agent have a pace, which holds up no other", () => {
