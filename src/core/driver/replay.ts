@@ -125,7 +125,9 @@ function partedAt({ machine, line, image }: SegmentEnd): ReplayResult | null {
   const replayed = shown(machine.image());
   if (recorded === replayed) return null;
   const parted = firstDifference(JSON.parse(recorded), JSON.parse(replayed));
-  const { path, left, right } = parted ?? { path: "", left: recorded, right: replayed };
+  // A recording leaves out a field that is undefined, so one that is set later has another place among its fellows.
+  if (parted === null) return null;
+  const { path, left, right } = parted;
   return { type: "parted", line, path, recorded: shown(left), replayed: shown(right) };
 }
 
