@@ -26,7 +26,7 @@ import { canHold } from "./condition-overlap.ts";
 import { familyAmong } from "../../core/policy/families.ts";
 import { propertiesOf, type Conditional } from "../../core/policy/conditions/selection.ts";
 
-/** `at`: its place in the condition. A warning stops no publish. */
+/** A mistake in a condition, at the character `at`. It stops the publish unless `isWarning` is set. */
 export interface LintWarning extends Complaint {
   readonly at: number;
   readonly isWarning?: true;
@@ -70,7 +70,10 @@ function lintKey(name: string, at: number, lookup: Lookup): LintWarning[] {
   );
 }
 
-/** For a test whose answer depends on whether 9.4 counts as 9. The releases of Debian and Amazon have one part. */
+/**
+ * The warning for a test whose result depends on whether version 9.4 counts as 9; undefined for any other test. The
+ * releases of Debian and Amazon Linux have only one part, so their numbers get no warning.
+ */
 export function partialVersionText(test: Test, lookup: Lookup): string | undefined {
   if (!("right" in test)) return undefined;
   const isTurned = typeOf(test.right) === "version";

@@ -120,7 +120,10 @@ function numbersNear(fixed: readonly string[]): readonly string[] {
   return [0, 1, ...near.filter((one) => one >= 0)].map(String);
 }
 
-/** With a leading zero a version has the same order and is not equal. A letter behind it makes the next version. */
+/**
+ * The texts to try for a name that is compared with these: each of them, its neighbors in the order of versions, and a
+ * few others. A leading zero gives a text that is not equal but has the same order, and `.A` one just above.
+ */
 function textsNear(fixed: readonly string[]): readonly string[] {
   const near = fixed.flatMap((text) => (/^-?\d/u.test(text) ? [`0${text}`, `${text}.A`, `${Number(text) - 1}`] : []));
   // In edition 2 a version that merely goes on is still equal.

@@ -65,7 +65,10 @@ export class TemplateValues {
     this.#bind(variable, found === "later" ? this.#defer(variable) : found);
   }
 
-  /** The Liquid text with the names that the prelude gives to its values. It keeps its length. */
+  /**
+   * Rewrites a Liquid text to use the names that the prelude assigns. Its length stays, and so do the places of
+   * problems.
+   */
   redirected(text: string): string {
     const lines = text.split("\n");
     for (const { line, column } of usesIn(text).filter(({ isOwn }) => !isOwn)) {
@@ -152,6 +155,7 @@ export class TemplateValues {
   }
 }
 
+/** Tries to evaluate something now. Gives "later" if it needs a value that only the machine can put in. */
 function atPublish<T>(work: () => T): T | "later" {
   try {
     return work();
@@ -161,7 +165,7 @@ function atPublish<T>(work: () => T): T | "later" {
   }
 }
 
-/** templates.ts reports a faulty template. */
+/** The variables that a template uses. A faulty template has none here, since templates.ts reports it. */
 function usesIn(text: string): ReturnType<Template["uses"]> {
   try {
     return new Template(text, "second").uses();
@@ -171,12 +175,15 @@ function usesIn(text: string): ReturnType<Template["uses"]> {
   }
 }
 
-/** No variable has a hyphen in its name. */
+/** The name under which the prelude assigns a value. It cannot clash, because no variable has a hyphen in its name. */
 function aliasOf(name: string): string {
   return name.replace(/\W/gu, "-");
 }
 
-/** As at a publish, a single output keeps its type, and a text that is a truth or a whole number becomes one. */
+/**
+ * The Liquid that assigns the result of a formula. As at a publish, a single output keeps its type, and a text that
+ * spells a boolean or a whole number becomes one.
+ */
 function assignment(alias: string, liquid: string): string {
   if (typeof typedValue(liquid) !== "string") return `{% assign ${alias} = ${liquid} %}`;
   const [, tags, single] = /^((?:\{%-?\s*assign\s[^%]*%\})*)\{\{-?((?:(?!\{\{|[%}]\}).)*?)-?\}\}$/su.exec(liquid) ?? [];

@@ -21,7 +21,7 @@ export const plainly: WrittenVariable = { notation: "0", untyped: [] };
 
 type ByName = Pick<ReadonlyMap<string, WrittenVariable>, "get">;
 
-/** `entryOf` counts the entries of all files of lines, in their order. */
+/** A line, and which entry gave it each variable. Entries are numbered through all files of lines, in their order. */
 interface WrittenLine {
   readonly line: PolicyLine;
   readonly entryOf: (variable: string) => number;
@@ -31,7 +31,7 @@ export class StacksNotations {
   readonly #lines: readonly WrittenLine[];
   readonly #sources: readonly SourceFile[];
   readonly #found = new Map<Crate | PolicyLine, ByName>();
-  /** Those of variables/ and secrets/, which stand in the place of a crate's own. */
+  /** The notations of the values in variables/ and secrets/, which replace a crate's own. */
   #shared: ByName | undefined;
   #last: { readonly name: string; readonly tree: unknown } | undefined;
 

@@ -601,7 +601,10 @@ export function textValue(text: string, place: Place, isQuoted: () => boolean = 
   return { type: "text", text, size: text.length, place, isQuoted };
 }
 
-/** A block of YAML leaves blanks and line breaks around a computed truth, and with them `false` would be true. */
+/**
+ * Trims a computed boolean. A block of YAML leaves blanks and line breaks around it, and with those `false` would be
+ * true.
+ */
 function withoutLayout(result: unknown, written: string): unknown {
   if (typeof result !== "string" || result === result.trim()) return result;
   const word = result.trim();

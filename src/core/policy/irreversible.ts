@@ -27,7 +27,9 @@ interface Gains {
   readonly resources: Set<Resource>;
 }
 
-/** The resources of these kinds that are new to some machine, edited, or use a variable that changes, as `crate: id`. */
+/**
+ * Lists, as `crate: id`, the irreversible resources that are new to some machine, edited, or use a changed variable.
+ */
 export function* irreversibleChanges(
   before: Policy | null,
   after: Policy,
@@ -64,7 +66,10 @@ function* gainsOf(before: Policy | null, after: Policy, origins: Origins): Slice
   return gains;
 }
 
-/** Each line with those that its machines had. Machines may be unknown, so the line of the same pattern counts too. */
+/**
+ * Pairs each new line with the old lines that its machines had. Not all machines may be known, so the old line with the
+ * same pattern counts too.
+ */
 function* movesOf(
   before: Policy | null,
   after: Policy,

@@ -65,7 +65,7 @@ export class LivePolicy {
   readonly #catalogs = new Map<PolicyLine, Catalog>();
   #catalogBytes = 0;
 
-  /** `bytes`: those that it was decoded from, which spares encoding it again. */
+  /** If the policy was decoded from `bytes`, passing them spares encoding it again. */
   constructor(
     policy: Policy,
     version: number,

@@ -17,7 +17,7 @@ export type Notation = number | readonly Notation[];
 
 const marker = "\u0000json\u0000";
 
-/** No variable of an operator begins with `envoy.`. */
+/** Begins the names of notations. They cannot clash, because no variable of an operator begins with `envoy.`. */
 const notationPrefix = "envoy.notation.";
 
 /** The variable that holds the notation of this one, as JSON. */
@@ -63,7 +63,7 @@ export function isTrueText(text: string): boolean {
   return !/^(?:false|no|off|0|)$/iu.test(text);
 }
 
-/** Whether both are words for one truth, as `yes` and `true` are. */
+/** Whether both are words for the same boolean, as `yes` and `true` are. */
 export function isSameSwitch(a: string, b: string): boolean {
   return [a, b].every((one) => /^(?:true|false|yes|no|on|off)$/iu.test(one)) && isTrueText(a) === isTrueText(b);
 }

@@ -6,7 +6,10 @@ import { fillText, unescapeBraces } from "../../../core/policy/fill.ts";
 import { groupFault, linePattern } from "../../os/line-pattern.ts";
 
 const keys = ["replaces", "after", "before"] as const;
-/** `mail.*` and `*.*` begin lines of syslog, so `.*` counts only after a blank, a `=` or a word with a capital. */
+/**
+ * Matches a text that looks like a regular expression. Lines of syslog begin with `mail.*` or `*.*`, so `.*` counts
+ * only at the start, or after a blank, a `=` or a word with a capital.
+ */
 const expression = /^\^|\\s[*+]|(?:^|^[A-Z]\w*|[ =])\.[*+]/u;
 const message =
   "This is no regular expression, but the text with which a line begins; write `Listen` for `^Listen .*`, " +
@@ -57,7 +60,7 @@ const strayContent =
   "\\n stays two characters here. Put the content in double quotes or in a block after `|` to get line breaks, or write " +
   "`template: false` if it is to stay.";
 
-/** A text for printf, a prompt or JSON has its escapes in quotes. */
+/** Whether the text has `\n` outside of quotes. Within quotes it is probably meant for printf, a prompt or JSON. */
 function hasBareBreak(text: string): boolean {
   return text
     .replace(/\\[\\"]/gu, "")
@@ -65,7 +68,7 @@ function hasBareBreak(text: string): boolean {
     .includes("\\n");
 }
 
-/** The messages quote nothing, since the line may have a secret. */
+/** The warnings of escapes that would stay in a line as text. They quote nothing, since the line may have a secret. */
 function escapeMessages({ line, regexp, backrefs }: LineResource): string[] {
   const text = line.replaceAll("\\\\", "");
   if (backrefs === true)
@@ -81,7 +84,10 @@ function escapeMessages({ line, regexp, backrefs }: LineResource): string[] {
   ];
 }
 
-/** A content of several lines shows that its author knows how to break them. In /etc/issue, \n is the hostname. */
+/**
+ * Warns of `\n` in a content of one line. The author of several lines knows how to break them, and in /etc/issue `\n`
+ * stands for the hostname.
+ */
 export const contentEscapeReviewer: Reviewer = {
   concerns: (written) => written.kind === "file" && written.content.includes("\\n") && written.path !== "/etc/issue",
   review: (_, { entry: { content, template } }) =>

@@ -4,11 +4,11 @@ import { namesIn, unescapeBraces } from "../../../core/policy/fill.ts";
 import type { Resource } from "../../../core/policy/resource.ts";
 import type { Remark, Reviewer } from "./reviewer.ts";
 
-/** Neither `${#list[@]}` of the shell nor `{#NAME}` of Zabbix is one. */
+/** Matches a comment of Jinja, `{# ... #}`, but neither `${#list[@]}` of the shell nor `{#NAME}` of Zabbix. */
 export const jinjaComment: RegExp = /(?<!\$)\{#(?:(?!\{#)[^]){0,2000}?#\}/u;
 export const verbatim: RegExp = /\{%-?\s*(raw|comment)\s*-?%\}[^]*?\{%-?\s*end\1\s*-?%\}/gu;
 
-/** The remark quotes nothing, since the file may be private. */
+/** Warns of a comment of Jinja in a template. The remark quotes nothing, since the file may be private. */
 function commentRemarks(resource: Resource): Remark[] {
   if (resource.kind !== "file" || resource.template === undefined || !resource.content.includes("{#")) return [];
   if (!jinjaComment.test(unescapeBraces(resource.content).replace(verbatim, ""))) return [];
@@ -18,7 +18,7 @@ function commentRemarks(resource: Resource): Remark[] {
   return [{ message, field: [resource.source === undefined ? "content" : "source"] }];
 }
 
-/** A resource that mentions x64 shows that its author knows the values of `envoy.arch`. */
+/** Whether a resource uses `envoy.arch` and never mentions x64, so that its author may expect amd64 or x86_64. */
 function mayMistakeArch(resource: Resource): boolean {
   const texts = textsOf(resource);
   return texts.flatMap(namesIn).includes("envoy.arch") && !texts.some((text) => text.includes("x64"));
