@@ -4,7 +4,7 @@
  */
 import { enrollmentTokenId } from "../../src/core/fleet-model/statement.ts";
 import { errorOf } from "../../src/core/kernel/errors/catalog.ts";
-import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
+import type { AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { ScenarioEvent } from "../scenario/grammar.ts";
 import { orderIn } from "../world/orders.ts";
 import type { SimProcess } from "../world/process.ts";

@@ -4,11 +4,12 @@
  * checks and check-ins. While the scenario runs it only watches. It may ask questions of its own in the audit that follows.
  */
 import type { Excuse } from "../invariants/excuses.ts";
-import type { Stage } from "../invariants/oracle.ts";
+import type { Assertion, Audit, Oracle, PromiseId, Reach, Stage } from "../invariants/oracle.ts";
 import type { FaultLog } from "./fault-log.ts";
 import type { History } from "./history.ts";
 
-export type { Assertion, Audit, Oracle as Judge, PromiseId, Reach } from "../invariants/oracle.ts";
+export type Judge = Oracle;
+export type { Assertion, Audit, PromiseId, Reach };
 
 /** What a judge is given at the beginning of a run: the stage of all oracles, and the records that judges share. */
 export interface Scene extends Stage {
