@@ -36,6 +36,7 @@ export function resultOf(script: Script, options: PlayOptions, verdict: Verdict,
       return { oracle, atMs: atUs / 1_000, bolt: bolt === "" ? null : bolt, text };
     }),
     unjudged: report.unjudged ?? null,
+    ...(report.unfollowed !== undefined && { unfollowed: report.unfollowed }),
     limitations: report.limitations ?? [],
     waiting: report.waiting ?? [],
     sides: report.sides ?? null,

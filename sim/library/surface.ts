@@ -156,6 +156,8 @@ export interface Result {
   readonly violations: readonly Violation[];
   /** Why the built-in oracles did not judge the final state, such as an end too soon after a heal; null if they did. */
   readonly unjudged: string | null;
+  /** How many machines of a large fleet the oracles of the promises did not follow. */
+  readonly unfollowed?: number;
   /** The known limitations by which the built-in oracles have let something pass, with those whom each concerns. */
   readonly limitations: readonly {
     readonly id: string;

@@ -8,7 +8,6 @@ import type { AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { ScenarioEvent } from "../scenario/grammar.ts";
 import { orderIn } from "../world/orders.ts";
 import type { SimProcess } from "../world/process.ts";
-import type { EnvoyId } from "../../src/core/kernel/id.ts";
 import type { SentRequest } from "../invariants/oracle.ts";
 
 export type { SentRequest };
@@ -36,8 +35,6 @@ export class History {
   /** The steps and faults that have begun. */
   readonly events: ScenarioEvent[] = [];
   readonly rewinds: Rewind[] = [];
-  /** The machines that have reported a failed run. */
-  readonly failedMachines = new Set<EnvoyId>();
   /** Where releases are mixed, tells which refusals of the earlier one prove nothing. */
   leavesUnconfirmed: ((sent: SentRequest) => boolean) | null = null;
 

@@ -7,6 +7,7 @@ import type { Excuse } from "../invariants/excuses.ts";
 import type { Assertion, Audit, Oracle, PromiseId, Reach, Stage } from "../invariants/oracle.ts";
 import type { FaultLog } from "./fault-log.ts";
 import type { History } from "./history.ts";
+import type { MachineRecord } from "./machines/record.ts";
 
 export type Judge = Oracle;
 export type { Assertion, Audit, PromiseId, Reach };
@@ -14,6 +15,7 @@ export type { Assertion, Audit, PromiseId, Reach };
 /** What a judge is given at the beginning of a run: the stage of all oracles, and the records that judges share. */
 export interface Scene extends Stage {
   readonly history: History;
+  readonly machines: MachineRecord;
   readonly struck: FaultLog;
   /** Short for `judges` with a precondition that is named after a known limitation, and that has failed. */
   readonly excuse: Excuse;

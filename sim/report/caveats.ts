@@ -1,19 +1,21 @@
-/** Words what a verdict has let pass or left out: known limitations, machines that wait, and an end that was not judged. */
+/** Words what a verdict has let pass or left out: known limitations, machines that wait, and what was not judged. */
 import { countText } from "../../src/adapters/wording/amount-text.ts";
 import type { MetLimitation } from "../invariants/excuses.ts";
 import type { Waiting } from "../play/ending.ts";
 import type { Verdict } from "../play/play.ts";
+import { followedMax } from "../promises/machines/record.ts";
 import { fewOf } from "../world/names.ts";
 
-export type Caveats = Pick<Verdict, "limitations" | "waiting" | "sides" | "unjudged">;
+export type Caveats = Pick<Verdict, "limitations" | "waiting" | "sides" | "unjudged" | "unfollowed">;
 
 /** A line for each, not yet sanitized. */
-export function caveatLines({ limitations = [], waiting = [], sides, unjudged }: Caveats): string[] {
+export function caveatLines({ limitations = [], waiting = [], sides, unjudged, unfollowed }: Caveats): string[] {
   return [
     ...limitations.map(limitationText),
     ...waiting.map(waitingText),
     ...(sides === undefined ? [] : [sidesText(sides)]),
     ...(unjudged === undefined ? [] : [`no oracle judged the end: ${unjudged}`]),
+    ...(unfollowed === undefined ? [] : [unfollowedText(unfollowed)]),
   ];
 }
 
@@ -29,6 +31,10 @@ export function waitingGist({ bolt, machines }: Waiting): string {
 
 function waitingText(waiting: Waiting): string {
   return `${waitingGist(waiting)}, which is ${waiting.because}: ${fewOf(waiting.machines)}`;
+}
+
+function unfollowedText(count: number): string {
+  return `the promises were judged by the first ${countText(followedMax, "machine")}, without the other ${count}`;
 }
 
 function sidesText(sides: readonly (readonly string[])[]): string {

@@ -130,6 +130,7 @@ export function reportOf(
     // A random scenario has no file, and no author who meant each of its faults to strike.
     ...(verdict.warnings !== undefined && file !== "" && { warnings: verdict.warnings }),
     ...(verdict.unjudged !== undefined && { unjudged: verdict.unjudged }),
+    ...(verdict.unfollowed !== undefined && { unfollowed: verdict.unfollowed }),
     ...(verdict.limitations !== undefined && { limitations: verdict.limitations }),
     ...(verdict.waiting !== undefined && { waiting: verdict.waiting }),
     ...(verdict.sides !== undefined && { sides: verdict.sides }),

@@ -7,14 +7,14 @@ import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import { areInTouch } from "../members/bolt-views.ts";
 import type { Clocks } from "./clocks.ts";
-import type { Machines } from "./machines.ts";
+import type { Applicants } from "./applicants.ts";
 import { spreadUs, type Knowledge } from "./news.ts";
 
 export type Question = Pick<SentRequest, "to" | "sentUs">;
 
 export interface GroundTruth {
   readonly scene: Scene;
-  readonly machines: Machines;
+  readonly applicants: Applicants;
   readonly knowledge: Knowledge;
   readonly clocks: Clocks;
 }

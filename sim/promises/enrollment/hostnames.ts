@@ -7,7 +7,8 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Audit } from "../judge.ts";
 import { heardBy, mayBeCut, mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
-import type { Admission, Enroll, EnrollingMachine } from "./machines.ts";
+import type { Admission, Applicant } from "./applicants.ts";
+import type { Enroll } from "../machines/key-history.ts";
 import { isOutside, spreadUs } from "./news.ts";
 
 export class Hostnames {
@@ -15,39 +16,40 @@ export class Hostnames {
   /** The last admission under each hostname. */
   readonly #admissions = new Map<string, Admission>();
   /** When each machine was first renamed. */
-  readonly #renamedUs = new Map<EnrollingMachine, number>();
+  readonly #renamedUs = new Map<Applicant, number>();
 
   constructor(truth: GroundTruth) {
     this.#truth = truth;
   }
 
   onAdmission(admission: Admission): void {
-    const { scene, machines } = this.#truth;
+    const { scene, applicants } = this.#truth;
     const { machine, request, assignment, owner } = admission;
-    if (request.renames !== undefined && machine.given.size === 2) this.#renamedUs.set(machine, scene.world.loop.nowUs);
+    if (request.renames !== undefined && machine.key.given.size === 2)
+      this.#renamedUs.set(machine, scene.world.loop.nowUs);
     const before = this.#admissions.get(assignment.hostname);
     this.#admissions.set(assignment.hostname, admission);
     if (before === undefined || before.machine === machine || owner === null || before.owner !== owner) return;
-    const mayBeFree = machines.takeOutsOf(before.machine).length > 0 || machines.mayBeRenamed(before.machine);
+    const mayBeFree = applicants.takeOutsOf(before.machine).length > 0 || applicants.mayBeRenamed(before.machine);
     if (!mayBeFree && !mayHaveForgotten(scene, owner, before.sinceUs))
       scene.fail("P6", owner, `gives ${assignment.hostname} to a second key`, "hostnames");
   }
 
-  onRefusal(machine: EnrollingMachine, by: SimProcess, { hostname }: Enroll, { code }: Refusal): void {
-    const { scene, machines } = this.#truth;
-    if (code !== "IDENTITY_CONFLICT" || machines.isSample()) return;
-    if (!machines.all().some((other) => other !== machine && this.#mayHave(other, hostname.toLowerCase(), by)))
+  onRefusal(machine: Applicant, by: SimProcess, { hostname }: Enroll, { code }: Refusal): void {
+    const { scene, applicants } = this.#truth;
+    if (code !== "IDENTITY_CONFLICT" || !scene.machines.hasAllMachines()) return;
+    if (!applicants.all().some((other) => other !== machine && this.#mayHave(other, hostname.toLowerCase(), by)))
       scene.fail("P6", by, `refuses ${hostname} as taken, which no other machine has`);
   }
 
   audit({ members, quietUs }: Audit): void {
-    const { scene, machines } = this.#truth;
+    const { scene, applicants } = this.#truth;
     const { world, scenario } = scene;
     const isServed = ({ servedMs, refusal, saved }: SimEnvoy): boolean =>
       refusal === null &&
       (servedMs ?? -Infinity) * 1_000 > world.loop.nowUs - Math.min(quietUs / 2, 2 * scenario.bolts.checkin) &&
       members.some(({ id }) => id === saved?.receipt.message.placement.owner);
-    const served = machines
+    const served = applicants
       .all()
       .map(({ envoy }) => envoy)
       .filter(isServed);
@@ -63,9 +65,10 @@ export class Hostnames {
   }
 
   /** Whether some bolt may have this machine on record under the hostname. */
-  #mayHave(machine: EnrollingMachine, hostname: string, by: SimProcess): boolean {
+  #mayHave(machine: Applicant, hostname: string, by: SimProcess): boolean {
     const { scene, knowledge } = this.#truth;
-    const { envoy, asked, removal, askingSinceUs } = machine;
+    const { envoy, removal, askingSinceUs } = machine;
+    const { asked } = machine.key;
     if (!asked.has(hostname) && !envoy.askedNames.includes(hostname)) return false;
     if (askingSinceUs !== null || mayBeCut(scene)) return true;
     const isRenamed =

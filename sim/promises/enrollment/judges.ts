@@ -7,7 +7,8 @@ import { graceJudge } from "./grace.ts";
 import { Hostnames } from "./hostnames.ts";
 import { licenseChoice } from "./license-choice.ts";
 import { hasFewSeats, Licenses } from "./licenses.ts";
-import { Machines, type Enroll, type EnrollingMachine } from "./machines.ts";
+import { Applicants, type Applicant } from "./applicants.ts";
+import type { Enroll } from "../machines/key-history.ts";
 import { auditNewcomers } from "./newcomers.ts";
 import { Knowledge } from "./news.ts";
 import { Removals } from "./removals.ts";
@@ -18,8 +19,8 @@ import { ephemeralJudges } from "../ephemeral/judges.ts";
 
 export function enrollmentJudges(scene: Scene): Judge[] {
   const knowledge = new Knowledge(scene);
-  const truth = { scene, knowledge, machines: new Machines(scene, knowledge), clocks: new Clocks(scene) };
-  const { machines, clocks } = truth;
+  const truth = { scene, knowledge, applicants: new Applicants(scene, knowledge), clocks: new Clocks(scene) };
+  const { applicants, clocks } = truth;
   const tokens = new Tokens(truth);
   const tokenAnswers = new TokenAnswers(truth, tokens);
   const licenses = new Licenses(truth);
@@ -27,11 +28,11 @@ export function enrollmentJudges(scene: Scene): Judge[] {
   const strangers = new Strangers(truth);
   const hostnames = new Hostnames(truth);
 
-  function onEnrollmentReply(machine: EnrollingMachine, by: SimProcess, request: Enroll, reply: AgentReply): void {
+  function onEnrollmentReply(machine: Applicant, by: SimProcess, request: Enroll, reply: AgentReply): void {
     const refusal = "refusal" in reply && !mayHaveEnrolled(reply.refusal) ? reply.refusal : null;
     if (refusal !== null) for (const judge of [tokens, hostnames]) judge.onRefusal(machine, by, request, refusal);
-    tokens.onAsked(machine, request, refusal !== null && machines.isFirstTry(machine, request));
-    const admission = machines.onReply(machine, request, reply);
+    tokens.onAsked(machine, request, refusal !== null && applicants.isFirstTry(machine, request));
+    const admission = applicants.onReply(machine, request, reply);
     if (admission !== null)
       for (const judge of [tokens, hostnames, removals, licenses, strangers]) judge.onAdmission(admission);
   }
@@ -40,14 +41,14 @@ export function enrollmentJudges(scene: Scene): Judge[] {
     onEvent(event) {
       clocks.read();
       licenses.read();
-      machines.onEvent(event);
+      applicants.onEvent(event);
       strangers.check();
     },
     onInput(server, { type }) {
       if (type === "start") knowledge.onStart(server);
     },
     onRequest(sent) {
-      machines.onRequest(sent);
+      applicants.onRequest(sent);
       tokens.onRequest(sent);
       removals.onRequest(sent);
     },
@@ -56,13 +57,11 @@ export function enrollmentJudges(scene: Scene): Judge[] {
     },
     onAgent(envoy, act, message) {
       if (act !== "asks" || message?.type !== "enroll") return;
-      machines.enter();
-      const machine = machines.get(envoy.id);
+      const machine = applicants.get(envoy.id);
       if (machine !== undefined) tokens.onAsking(machine, message);
     },
     onBoltReply(envoy, by, request, reply) {
-      if (request.type === "enroll") machines.enter();
-      const machine = machines.get(envoy.id);
+      const machine = applicants.get(envoy.id);
       if (machine === undefined) return;
       if (request.type === "check-in" && (reply.type === "same" || reply.type === "policy")) {
         licenses.onServed(machine, by, request.held);
@@ -76,7 +75,6 @@ export function enrollmentJudges(scene: Scene): Judge[] {
     },
     check() {
       clocks.read();
-      machines.enter();
       knowledge.check();
       strangers.check();
     },

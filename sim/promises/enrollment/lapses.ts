@@ -7,11 +7,11 @@ import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
 import { mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
-import type { EnrollingMachine } from "./machines.ts";
+import type { Applicant } from "./applicants.ts";
 
 interface Sleeper {
   readonly undoing: SentRequest;
-  readonly machine: EnrollingMachine;
+  readonly machine: Applicant;
   /** The life of its agent at the undoing. */
   readonly life: number;
   readonly owner: SimProcess;
@@ -27,8 +27,8 @@ export class Lapses {
   }
 
   onUndoing(undoing: SentRequest): void {
-    const { scene, machines, knowledge } = this.#truth;
-    for (const machine of machines.all()) {
+    const { scene, applicants, knowledge } = this.#truth;
+    for (const machine of applicants.all()) {
       const { envoy, removal } = machine;
       const owner = scene.world.processes.find(({ id }) => id === envoy.placement()?.owner);
       if (owner !== undefined && !envoy.isUp() && removal !== null && knowledge.knows(owner, removal.news))
@@ -44,7 +44,7 @@ export class Lapses {
   }
 
   /** Whether the undoing can no longer let this bolt serve the machine. */
-  hasLapsed(undoing: SentRequest, machine: EnrollingMachine, by: SimProcess): boolean {
+  hasLapsed(undoing: SentRequest, machine: Applicant, by: SimProcess): boolean {
     const { scene } = this.#truth;
     const isMeant = (one: Sleeper): boolean => one.undoing === undoing && one.machine === machine && one.owner === by;
     if (!this.#sleepers.some((one) => one.hasLapsed && isMeant(one)) || mayHaveForgotten(scene, by, 0)) return false;

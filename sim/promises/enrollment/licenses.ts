@@ -13,7 +13,7 @@ import type { SentRequest } from "../history.ts";
 import type { Audit } from "../judge.ts";
 import { heardBy, mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
 import { dayMs, freeTier, graceMs, mostSeats, stageOf, termsOf, type Terms } from "./license-terms.ts";
-import type { Admission, EnrollingMachine } from "./machines.ts";
+import type { Admission, Applicant } from "./applicants.ts";
 import { spreadUs } from "./news.ts";
 import { Seats } from "./seats.ts";
 
@@ -71,7 +71,7 @@ export class Licenses {
     this.#end(held.slice(0, Math.max(0, at)));
   }
 
-  onServed(machine: EnrollingMachine, by: SimProcess, placement: Placement): void {
+  onServed(machine: Applicant, by: SimProcess, placement: Placement): void {
     this.#seats?.onServed(machine, by, placement);
   }
 
@@ -106,7 +106,7 @@ export class Licenses {
 
   audit(audit: Audit): void {
     for (const bound of this.#bounds) this.#judgeBound(bound);
-    const { scene, machines } = this.#truth;
+    const { scene, applicants } = this.#truth;
     if (this.#seats === null || audit.members.length === 0 || audit.members.length > 20) return;
     const reports = new Map<SimProcess, LicenseReport>();
     for (const server of audit.members) {
@@ -119,9 +119,11 @@ export class Licenses {
     for (const [server, report] of reports) this.#judgeOthers(server, report, reports);
     // An older refusal may be of a bolt that is gone.
     const sinceUs = scene.world.loop.nowUs - audit.quietUs / 2;
-    const refused = machines
+    const refused = applicants
       .all()
-      .find(({ envoy, last }) => envoy.isUp() && envoy.refusal === "LICENSE_LIMIT" && (last?.atUs ?? 0) > sinceUs);
+      .find(
+        ({ envoy, key }) => envoy.isUp() && envoy.refusal === "LICENSE_LIMIT" && (key.lastAnswer?.atUs ?? 0) > sinceUs,
+      );
     const isAnyFull = [...reports.values()].some(({ stage }) => stage === "blocked");
     if (refused !== undefined && !isAnyFull && reports.size === audit.running.length)
       scene.fail("P6", null, `${refused.envoy.hostname} is refused for a license, and none is blocked`);

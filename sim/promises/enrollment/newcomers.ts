@@ -11,12 +11,13 @@ const lasting =
 /** An agent that is refused asks again within a minute, and may need one try for each of three endpoints. */
 const triesUs = 200_000_000;
 
-export function auditNewcomers({ scene, machines }: GroundTruth, { members, quietUs }: Audit): void {
+export function auditNewcomers({ scene, applicants }: GroundTruth, { members, quietUs }: Audit): void {
   const isWhole = members.every((one) =>
     one.status()?.bolts.every(({ id }) => members.some((other) => other.id === id)),
   );
   if (!isWhole) return;
-  for (const { envoy, last } of machines.all()) {
+  for (const { envoy, key } of applicants.all()) {
+    const last = key.lastAnswer;
     const { endpoints, token } = envoy.enrollment;
     if (envoy.saved !== null || !envoy.isHealthy() || envoy.lostAnswerType !== null) continue;
     if (envoy.bannedUs < Infinity) continue;

@@ -13,16 +13,16 @@ import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit } from "../judge.ts";
 import { askedBy, heardBy, mayBeCut, mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
 import { Lapses } from "./lapses.ts";
-import { isNamed, type Admission, type EnrollingMachine } from "./machines.ts";
+import { isNamed, type Admission, type Applicant } from "./applicants.ts";
 
 export class Removals {
   readonly #truth: GroundTruth;
   /** The last admission of each machine that has enrolled anew. */
-  readonly #comebacks = new Map<EnrollingMachine, Admission>();
+  readonly #comebacks = new Map<Applicant, Admission>();
 
   readonly #undoings: SentRequest[] = [];
   /** The machines whose only removal an operator has undone, with that order. */
-  readonly #undone = new Map<EnrollingMachine, SentRequest>();
+  readonly #undone = new Map<Applicant, SentRequest>();
   readonly #lapses: Lapses;
 
   constructor(truth: GroundTruth) {
@@ -37,14 +37,13 @@ export class Removals {
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
-    const { scene, machines } = this.#truth;
+    const { scene, applicants } = this.#truth;
     const { request, to } = sent;
     this.#lapses.onAnswer(sent, answer);
     if (answer.type === "removals-undone") return this.#judgeUndoing(sent, answer);
     if (request.type !== "take-out") return;
     if (answer.type === "refused") return this.#judgeRefusal(sent, request.envoy, answer.refusal);
-    machines.enter();
-    const machine = answer.type === "taken-out" ? machines.get(answer.envoy) : undefined;
+    const machine = answer.type === "taken-out" ? applicants.get(answer.envoy) : undefined;
     if (answer.type !== "taken-out" || machine === undefined) return;
     if (!isNamed(machine, request.envoy) || answer.kind !== request.kind || answer.dryRun !== request.dryRun)
       scene.fail(
@@ -57,15 +56,15 @@ export class Removals {
     const twin = this.#servedUnder(request.envoy, sent, asked).find(({ envoy }) => envoy.id !== answer.envoy);
     if (twin !== undefined) scene.fail("P6", to, `takes one of two keys out by the name ${request.envoy}`);
     // An enrollment at the same time may have come after the removal.
-    const mayBeBack = machine.enrolledUs >= sent.sentUs && machine.last?.request.again === true;
+    const mayBeBack = machine.mayHaveEnrolledUs >= sent.sentUs && machine.key.lastAnswer?.request.again === true;
     // A bolt whose disk has failed passes the order on, and forgets it at its next start.
     const knowers = [to, ...asked].filter((one) => one !== to || to.status()?.storeFailed === null);
     if (!request.dryRun && !mayBeBack) this.#follow(machine, sent, knowers);
   }
 
   /** A machine may be removed more than once. The entry that counts is one that ends the placements which it has now. */
-  #follow(machine: EnrollingMachine, order: SentRequest, told: readonly SimProcess[]): void {
-    const { envoy, last } = machine;
+  #follow(machine: Applicant, order: SentRequest, told: readonly SimProcess[]): void {
+    const { agent: envoy, lastAnswer: last } = machine.key;
     const held = [envoy.placement(), last?.reply.type === "enrolled" ? last.reply.assignment.message.placement : null];
     const news = this.#truth.knowledge.tell({
       text: `the removal of ${envoy.hostname}`,
@@ -78,7 +77,7 @@ export class Removals {
     machine.removal = { order, news };
   }
 
-  onServed(machine: EnrollingMachine, by: SimProcess): void {
+  onServed(machine: Applicant, by: SimProcess): void {
     const { envoy, removal } = machine;
     if (removal === null) return;
     const { scene, knowledge } = this.#truth;
@@ -99,10 +98,10 @@ export class Removals {
   }
 
   /** Called when a bolt tells a machine that it is out. */
-  onTurnedAway(machine: EnrollingMachine, by: SimProcess): void {
+  onTurnedAway(machine: Applicant, by: SimProcess): void {
     if (machine.removal !== null || machine.envoy.bannedUs < Infinity) return;
-    const { scene, machines } = this.#truth;
-    const orders = machines.takeOutsOf(machine);
+    const { scene, applicants } = this.#truth;
+    const orders = applicants.takeOutsOf(machine);
     const [order] = orders;
     if (order === undefined)
       return scene.fail("P2", by, `turns ${machine.envoy.hostname} away, which nobody has taken out`, "orders");
@@ -110,7 +109,7 @@ export class Removals {
     const isOver = orders.every(
       (one) => outcomeOf(one) === "uncertain" && (one.answer !== null || one.to.epoch() !== one.epoch),
     );
-    if (isOver && machine.enrolledUs < order.sentUs) this.#follow(machine, order, []);
+    if (isOver && machine.mayHaveEnrolledUs < order.sentUs) this.#follow(machine, order, []);
   }
 
   onAdmission(admission: Admission): void {
@@ -119,20 +118,20 @@ export class Removals {
 
   /** A machine whose removal was undone, or that has enrolled anew, stays in. */
   audit({ running, members }: Audit): void {
-    const { scene, machines } = this.#truth;
+    const { scene, applicants } = this.#truth;
     if (running.length === 0) return;
     for (const [machine, { to, sentUs }] of this.#undone) {
       const { envoy } = machine;
       const isThere = members.some(({ id }) => id === envoy.placement()?.owner) && members.includes(to);
-      const isNameShared = machines.all().some((other) => other !== machine && other.asked.has(envoy.hostname));
-      const isUndisturbed = !scene.history.hasRewoundSince(sentUs) && machines.takeOutsOf(machine).length === 1;
+      const isNameShared = applicants.all().some((other) => other !== machine && other.key.asked.has(envoy.hostname));
+      const isUndisturbed = !scene.history.hasRewoundSince(sentUs) && applicants.takeOutsOf(machine).length === 1;
       if (envoy.refusal === envoyTakenOut && envoy.isHealthy() && isThere && isUndisturbed && !isNameShared)
         scene.fail("P2", to, `has undone the removal of ${envoy.hostname}, which is still out`, "orders");
     }
     for (const [machine, { sinceUs, owner }] of this.#comebacks) {
       const { envoy } = machine;
       if (envoy.refusal !== envoyTakenOut || !envoy.isHealthy() || owner === null || !running.includes(owner)) continue;
-      const orders = machines.takeOutsOf(machine);
+      const orders = applicants.takeOutsOf(machine);
       // The one removal that it has ended was confirmed before it asked.
       const isEnded =
         orders.length === 1 && orders.every(({ answeredUs }) => answeredUs !== null && answeredUs <= sinceUs);
@@ -144,13 +143,13 @@ export class Removals {
 
   /** The answer lists the machines that were taken out at that bolt, and no others. */
   #judgeUndoing(sent: SentRequest, { envoys, count, dryRun }: RemovalsUndone): void {
-    const { scene, machines } = this.#truth;
+    const { scene, applicants } = this.#truth;
     const { request, to, sentUs } = sent;
     if (request.type !== "removals-undo" || count > envoys.length) return;
-    for (const machine of machines.all()) {
+    for (const machine of applicants.all()) {
       const { envoy, removal } = machine;
       const listed = envoys.find((one) => one.envoy === envoy.id);
-      const orders = machines.takeOutsOf(machine);
+      const orders = applicants.takeOutsOf(machine);
       const isChosen = orders.some((order) => isAimedAt(sent, order));
       if (listed !== undefined && !isChosen) {
         if (orders.some((order) => mayBeSignedAlone(scene, sent, order)))
@@ -185,9 +184,9 @@ export class Removals {
   }
 
   /** The machines with this hostname or key that one of these bolts surely had on record when the order was sent. */
-  #servedUnder(text: string, { sentUs }: SentRequest, bolts: readonly SimProcess[]): EnrollingMachine[] {
-    const { scene, machines } = this.#truth;
-    return machines.all().filter((machine) => {
+  #servedUnder(text: string, { sentUs }: SentRequest, bolts: readonly SimProcess[]): Applicant[] {
+    const { scene, applicants } = this.#truth;
+    return applicants.all().filter((machine) => {
       const { id, saved, servedMs, refusal } = machine.envoy;
       const held = saved?.receipt.message;
       if (held === undefined || (text !== id && text !== held.hostname) || servedMs === null) return false;
@@ -195,8 +194,8 @@ export class Removals {
       const owner = bolts.find((one) => one.id === held.placement.owner);
       if (owner === undefined || refusal !== null || mayHaveForgotten(scene, owner, 0)) return false;
       const isAsBefore =
-        machine.enrolledUs < sentUs && machine.askingSinceUs === null && !machines.mayBeRenamed(machine);
-      return isAsBefore && machines.takeOutsOf(machine).length === 0;
+        machine.mayHaveEnrolledUs < sentUs && machine.askingSinceUs === null && !applicants.mayBeRenamed(machine);
+      return isAsBefore && applicants.takeOutsOf(machine).length === 0;
     });
   }
 }

@@ -5,13 +5,13 @@
 import { isSamePlacement, type Placement } from "../../../src/core/fleet-model/placement.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
-import type { EnrollingMachine } from "./machines.ts";
+import type { Applicant } from "./applicants.ts";
 
 /** A machine that had signed off has its seat again by this time after its check-in. */
 const returnsWithinUs = 35_000_000;
 
 interface Occupancy {
-  readonly machine: EnrollingMachine;
+  readonly machine: Applicant;
   readonly at: SimProcess;
   readonly placement: Placement;
   /** Infinity for a machine that did not enroll there, or has not checked in. */
@@ -25,17 +25,17 @@ interface Occupancy {
 export class Seats {
   readonly #scene: Scene;
   readonly #occupancies: Occupancy[] = [];
-  readonly #current = new Map<EnrollingMachine, Occupancy>();
+  readonly #current = new Map<Applicant, Occupancy>();
 
   constructor(scene: Scene) {
     this.#scene = scene;
   }
 
-  onEnrolled(machine: EnrollingMachine, at: SimProcess, placement: Placement): void {
+  onEnrolled(machine: Applicant, at: SimProcess, placement: Placement): void {
     this.#begin(machine, at, placement, this.#scene.world.loop.nowUs);
   }
 
-  onServed(machine: EnrollingMachine, at: SimProcess, placement: Placement): void {
+  onServed(machine: Applicant, at: SimProcess, placement: Placement): void {
     const { nowUs } = this.#scene.world.loop;
     const last = this.#current.get(machine);
     const isSame = last?.at === at && last.restores === at.disk.restores && isSamePlacement(last.placement, placement);
@@ -58,7 +58,7 @@ export class Seats {
     return new Set(occupancies.map(({ machine }) => machine)).size;
   }
 
-  #begin(machine: EnrollingMachine, at: SimProcess, placement: Placement, enrolledUs: number): Occupancy {
+  #begin(machine: Applicant, at: SimProcess, placement: Placement, enrolledUs: number): Occupancy {
     const occupancy = {
       machine,
       at,

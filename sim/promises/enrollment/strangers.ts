@@ -7,13 +7,13 @@ import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit } from "../judge.ts";
 import type { GroundTruth } from "./ground-truth.ts";
-import { isNamed, type Admission, type EnrollingMachine } from "./machines.ts";
+import { isNamed, type Admission, type Applicant } from "./applicants.ts";
 
 export class Strangers {
   readonly #truth: GroundTruth;
   /** The machines that have enrolled at a bolt which has been cut off ever since, with that bolt. */
-  readonly #unheardOf = new Map<EnrollingMachine, SimProcess>();
-  readonly #admitted = new Map<EnrollingMachine, SentRequest>();
+  readonly #unheardOf = new Map<Applicant, SimProcess>();
+  readonly #admitted = new Map<Applicant, SentRequest>();
 
   constructor(truth: GroundTruth) {
     this.#truth = truth;
@@ -33,14 +33,14 @@ export class Strangers {
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
     const { request } = sent;
     if (request.type !== "envoy-admit" || answer.type !== "envoy-admitted") return;
-    const machine = this.#truth.machines.get(answer.envoy);
+    const machine = this.#truth.applicants.get(answer.envoy);
     if (machine === undefined) return;
     if (!isNamed(machine, request.envoy))
       this.#truth.scene.fail("P2", sent.to, `admits ${answer.hostname} unasked`, "authority");
     if (!request.dryRun) this.#admitted.set(machine, sent);
   }
 
-  onServed(machine: EnrollingMachine, by: SimProcess): void {
+  onServed(machine: Applicant, by: SimProcess): void {
     const owner = this.#unheardOf.get(machine);
     if (owner === undefined || owner.id === by.id) return;
     this.#unheardOf.delete(machine);
@@ -61,18 +61,18 @@ export class Strangers {
   }
 
   audit({ members, quietUs }: Audit): void {
-    const { scene, machines } = this.#truth;
+    const { scene, applicants } = this.#truth;
     // The agent asks one bolt of its list in each interval.
     if (members.length === 0 || quietUs < 2 * (scene.world.processes.length + 1) * scene.scenario.bolts.checkin) return;
     for (const [machine, { to, sentUs }] of this.#admitted) {
       const { envoy } = machine;
-      if (!envoy.isUnconfirmed || !envoy.isHealthy() || machines.takeOutsOf(machine).length > 0) continue;
+      if (!envoy.isUnconfirmed || !envoy.isHealthy() || applicants.takeOutsOf(machine).length > 0) continue;
       const isUndisturbed =
         !scene.history.hasRewoundSince(sentUs) &&
         this.#orders().every(
           ({ request, sentUs: laterUs }) => laterUs < sentUs || !["remove", "leave", "takeover"].includes(request.type),
         );
-      const isNameShared = machines.all().some((other) => other !== machine && other.asked.has(envoy.hostname));
+      const isNameShared = applicants.all().some((other) => other !== machine && other.key.asked.has(envoy.hostname));
       if (isUndisturbed && !isNameShared) scene.fail("P2", to, `has admitted ${envoy.hostname}, which still waits`);
     }
   }

@@ -37,9 +37,10 @@ export class TokenAnswers {
 
   audit(audit: Audit): void {
     const { members } = audit;
-    const { scene, machines } = this.#truth;
+    const { scene } = this.#truth;
     const to = members.at(-1);
-    if (to === undefined || members.length > 20 || machines.isSample() || this.#tokens.byId.size === 0) return;
+    if (to === undefined || members.length > 20 || !scene.machines.hasAllMachines() || this.#tokens.byId.size === 0)
+      return;
     const question = { to, sentUs: scene.world.loop.nowUs };
     const list = audit.ask(to, { type: "token-list" });
     if (list?.type === "token-list") this.#judgeList(question, list);
@@ -69,7 +70,7 @@ export class TokenAnswers {
 
   #isLastOfGroupAt(token: Token, renewal: SentRequest): boolean {
     const { to, sentUs } = renewal;
-    const { scene, machines } = this.#truth;
+    const { scene, applicants } = this.#truth;
     const { pattern, expiresMs } = token.signed.message;
     const hasRival = scene.history.requests.some((sent) => {
       const asked = sent === token.order || sent === renewal ? undefined : scene.history.tokenTermsOf(sent.request);
@@ -84,7 +85,7 @@ export class TokenAnswers {
     if (!isTold || scene.world.installer !== null || mayHaveForgotten(scene, to, token.order.sentUs)) return false;
     return token.uses.some((use) => {
       const { machine, owner, atUs } = use;
-      const isKept = isStillThere(scene, use) && machines.takeOutsOf(machine).length === 0;
+      const isKept = isStillThere(scene, use) && applicants.takeOutsOf(machine).length === 0;
       return machine.envoy.isEphemeral && owner === to && atUs < sentUs && isKept;
     });
   }
@@ -160,7 +161,7 @@ export class TokenAnswers {
     shown: UsedEnrollmentToken,
     missing: readonly string[],
   ): string | null {
-    const { scene, clocks, machines, knowledge } = this.#truth;
+    const { scene, clocks, knowledge } = this.#truth;
     const { to, sentUs } = question;
     const { pattern, count, expiresMs, issuer } = token.signed.message;
     if (shown.pattern !== pattern || shown.count !== count || shown.expiresMs !== expiresMs || shown.issuer !== issuer)
@@ -176,25 +177,25 @@ export class TokenAnswers {
     if (shown.isRevoked && !this.#tokens.mayBeRevoked(token)) return "as revoked that nobody has revoked";
     if (!shown.isRevoked && token.revocations.some((news) => knowledge.knows(to, news, sentUs)))
       return "as open that was revoked";
-    if (shown.used === null || machines.isSample()) return null;
+    if (shown.used === null || !scene.machines.hasAllMachines()) return null;
     if (shown.used < this.#visible(this.#tokens.lastingUses(token), question, missing).length)
       return "with too few uses";
     // After a restore or a doubtful answer, one machine may have used it at two bolts.
     const mayCountTwice =
       scene.history.hasRewoundSince(token.order.sentUs) ||
-      [...token.askers.keys()].some(({ last }) => last?.request.again === true);
+      [...token.askers.keys()].some(({ key }) => key.lastAnswer?.request.again === true);
     const mostUses = this.#tokens.mostUses(token) + token.clonedAskers.size;
     return shown.used > mostUses && !mayCountTwice ? "with too many uses" : null;
   }
 
   #judgeEnvoys(question: Question, id: string, { envoys, next, missing }: AnswerOf<"token-envoys">): void {
-    const { scene, machines, knowledge } = this.#truth;
+    const { scene, applicants, knowledge } = this.#truth;
     const token = this.#tokens.byId.get(id);
-    if (token === undefined || machines.isSample()) return;
+    if (token === undefined || !scene.machines.hasAllMachines()) return;
     const fail = (what: string): void =>
       scene.fail("P6", question.to, `lists the envoys of a token ${what}`, "records");
     for (const { envoy, hostname } of envoys) {
-      const machine = machines.get(envoy);
+      const machine = applicants.get(envoy);
       if (machine === undefined || (!token.askers.has(machine) && machine.askingSinceUs === null))
         fail(`with ${hostname}, which never used it`);
       else if (
@@ -208,7 +209,7 @@ export class TokenAnswers {
     if (next !== null) return;
     const uses = token.uses.filter((use) => !use.machine.envoy.isEphemeral || isStillThere(scene, use));
     for (const { machine } of this.#visible(uses, question, missing)) {
-      if (machines.takeOutsOf(machine).length === 0 && !envoys.some(({ envoy }) => envoy === machine.envoy.id))
+      if (applicants.takeOutsOf(machine).length === 0 && !envoys.some(({ envoy }) => envoy === machine.envoy.id))
         fail(`without ${machine.envoy.hostname}`);
     }
   }

@@ -11,14 +11,13 @@ import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
 import { areInTouch } from "../members/bolt-views.ts";
 import { askedBy, mayBeCut, mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
 import { mayBeInherited, type MadeToken } from "./kept-tokens.ts";
-import { idOf, type Admission, type Enroll, type EnrollingMachine } from "./machines.ts";
+import { idOf, type Admission, type Applicant } from "./applicants.ts";
+import type { Enroll } from "../machines/key-history.ts";
 import type { News } from "./news.ts";
 import { idDigits, nameWithId } from "../../../src/core/pattern/ephemeral.ts";
 
 /** A restored bolt gets back each use of a token for at most this many machines. */
 const exactUsesMax = 100;
-/** With more machines than this, their uses are not followed from disk to disk. */
-const followedMax = 200;
 
 export interface Use extends Admission {
   readonly atUs: number;
@@ -30,9 +29,9 @@ export interface Token extends MadeToken {
   readonly id: string;
   readonly uses: Use[];
   /** The hostnames that each machine has asked for with it, and may have got. */
-  readonly askers: Map<EnrollingMachine, Set<string>>;
+  readonly askers: Map<Applicant, Set<string>>;
   /** The machines that have asked with it since they were cloned. Each of the two may use it at another bolt. */
-  readonly clonedAskers: Set<EnrollingMachine>;
+  readonly clonedAskers: Set<Applicant>;
   /** One for each confirmed revocation. */
   readonly revocations: News[];
   /** False for the token of a standalone server. */
@@ -52,7 +51,7 @@ export class Tokens {
   readonly byId = new Map<string, Token>();
   readonly #truth: GroundTruth;
   readonly #revokes: SentRequest[] = [];
-  readonly #unanswered = new Map<EnrollingMachine, Enroll>();
+  readonly #unanswered = new Map<Applicant, Enroll>();
   /** For each of those orders, the bolts to which its server had no link when it was given. */
   readonly #unlinked = new Map<SentRequest, readonly string[]>();
 
@@ -113,17 +112,17 @@ export class Tokens {
   }
 
   /** A request that is given up for one with another token may have been carried out all the same. */
-  onAsking(machine: EnrollingMachine, request: Enroll): void {
+  onAsking(machine: Applicant, request: Enroll): void {
     const earlier = this.#unanswered.get(machine);
     if (earlier !== undefined && idOf(earlier.token) !== idOf(request.token)) this.onAsked(machine, earlier, false);
     this.#unanswered.set(machine, request);
   }
 
   /** Notes who may have used a token. `isInVain`: no request of this machine can have succeeded so far. */
-  onAsked(machine: EnrollingMachine, { token, hostname }: Enroll, isInVain: boolean): void {
+  onAsked(machine: Applicant, { token, hostname }: Enroll, isInVain: boolean): void {
     const { askers, clonedAskers } = this.byId.get(idOf(token)) ?? {};
     this.#unanswered.delete(machine);
-    if (machine.isCloned) clonedAskers?.add(machine);
+    if (machine.key.isCloned) clonedAskers?.add(machine);
     askers?.set(machine, isInVain ? new Set() : (askers.get(machine) ?? new Set()).add(hostname));
   }
 
@@ -154,29 +153,31 @@ export class Tokens {
   #newsOf({ id, signed }: Token, { machine, request, owner, sinceUs }: Admission): News | null {
     const { scene, knowledge } = this.#truth;
     if (machine.envoy.isEphemeral) return null;
-    if (owner === null || signed.message.count > exactUsesMax || scene.world.envoys.length > followedMax) return null;
+    if (owner === null || signed.message.count > exactUsesMax || !scene.machines.hasAllMachines()) return null;
     // A repeated request may have been decided by a process that died before it had logged the use.
     const isFresh =
-      request.renames === undefined ? !request.again : knowledge.startedUs(owner) < sinceUs && machine.asked.size === 2;
+      request.renames === undefined
+        ? !request.again
+        : knowledge.startedUs(owner) < sinceUs && machine.key.asked.size === 2;
     return knowledge.tell({
       text: `the use of a token by ${request.hostname}`,
       subject: machine.envoy.id,
       isEntry: (entry) => entry.type === "use" && entry.token === id,
       told: [],
-      ...(isFresh && !machine.isCloned && { writer: owner }),
+      ...(isFresh && !machine.key.isCloned && { writer: owner }),
     });
   }
 
   /** Whether a new machine may have got in with an earlier token, and missed the reply. Then it spends no second one. */
-  #mayHaveUsedOther(token: Token, machine: EnrollingMachine): boolean {
+  #mayHaveUsedOther(token: Token, machine: Applicant): boolean {
     const tokens = [...this.byId.values()];
     if (tokens.some(({ uses }) => uses.some((use) => use.machine === machine))) return false;
     return tokens.some((other) => other !== token && (other.askers.get(machine)?.size ?? 0) > 0);
   }
 
   /** A refusal of the token needs a reason. */
-  onRefusal(machine: EnrollingMachine, by: SimProcess, request: Enroll, { code, message }: Refusal): void {
-    const { scene, clocks, machines } = this.#truth;
+  onRefusal(machine: Applicant, by: SimProcess, request: Enroll, { code, message }: Refusal): void {
+    const { scene, clocks } = this.#truth;
     const token = this.byId.get(idOf(request.token));
     if (token === undefined || (code !== "VOUCHER_REFUSED" && code !== "VOUCHER_EXPIRED")) return;
     const { pattern, expiresMs, count } = token.signed.message;
@@ -186,7 +187,7 @@ export class Tokens {
         ? clocks.latestOfAllMs() >= expiresMs
         : !isFor(pattern, request.hostname) ||
           renamesEphemeral ||
-          machines.isSample() ||
+          !scene.machines.hasAllMachines() ||
           this.mayBeRevoked(token) ||
           this.mayBeVoid(token) ||
           this.mostUses(token, machine, request.hostname) >= count;
@@ -225,37 +226,38 @@ export class Tokens {
   }
 
   /** The most uses that a token can have, beside that which one machine asks for. */
-  mostUses(token: Token, asker?: EnrollingMachine, hostname?: string): number {
+  mostUses(token: Token, asker?: Applicant, hostname?: string): number {
     let uses = 0;
-    for (const machine of this.#truth.machines.all()) {
+    for (const machine of this.#truth.applicants.all()) {
       const names = token.askers.get(machine) ?? new Set();
       const isOwn = machine.envoy.enrollment.token === token.signed;
       // A request that has got no reply may have been carried out.
-      const mayHaveAsked = machine.askingSinceUs !== null && (isOwn || machine.given.size > 0);
+      const mayHaveAsked = machine.askingSinceUs !== null && (isOwn || machine.key.given.size > 0);
       if (machine === asker)
         uses += this.#mayHaveSpent(machine)
-          ? Math.max(names.size, Number(isOwn && machine.given.size === 0))
+          ? Math.max(names.size, Number(isOwn && machine.key.given.size === 0))
           : [...names].filter((one) => one !== hostname).length;
       else if (!this.#isFreed(machine))
         uses +=
-          Math.max(names.size, Number(mayHaveAsked)) + Number(mayHaveAsked && names.size > 0 && machine.given.size > 0);
+          Math.max(names.size, Number(mayHaveAsked)) +
+          Number(mayHaveAsked && names.size > 0 && machine.key.given.size > 0);
     }
     return uses;
   }
 
   /** Whether it was enrolled before. One that never got the answer loses its use too when it is removed. */
-  #mayHaveSpent(machine: EnrollingMachine): boolean {
+  #mayHaveSpent(machine: Applicant): boolean {
     const isRemoval = ({ request }: SentRequest): boolean => request.type === "take-out" && request.kind === "remove";
-    return machine.given.size > 0 || this.#truth.machines.takeOutsOf(machine).some(isRemoval);
+    return machine.key.given.size > 0 || this.#truth.applicants.takeOutsOf(machine).some(isRemoval);
   }
 
   /** The uses that still count: `envoys replace` gives one back. */
   lastingUses(token: Token): Use[] {
-    const { scene, machines } = this.#truth;
+    const { scene, applicants } = this.#truth;
     const isReplace = ({ request }: SentRequest): boolean => request.type === "take-out" && request.kind === "replace";
     const lasting = token.uses.filter((use) => {
       const { machine } = use;
-      const takeOuts = machines.takeOutsOf(machine);
+      const takeOuts = applicants.takeOutsOf(machine);
       if (machine.envoy.isEphemeral) return takeOuts.length === 0 && isStillThere(scene, use);
       if (takeOuts.some(isReplace) && !this.#isEndedByRemoval(token, machine)) return false;
       if (takeOuts.length === 0 || token.signed.message.count <= exactUsesMax) return true;
@@ -268,9 +270,9 @@ export class Tokens {
   }
 
   /** Whether the machine was removed for sure, and had enrolled with another token before anybody replaced it. */
-  #isEndedByRemoval(token: Token, machine: EnrollingMachine): boolean {
-    const { scene, machines } = this.#truth;
-    const [first, second] = machines.takeOutsOf(machine);
+  #isEndedByRemoval(token: Token, machine: Applicant): boolean {
+    const { scene, applicants } = this.#truth;
+    const [first, second] = applicants.takeOutsOf(machine);
     if (first?.answer?.type !== "taken-out" || first.answer.kind !== "remove" || first.answer.missing.length > 0)
       return false;
     const mayBeUndone = scene.history.requests.some(
@@ -338,13 +340,15 @@ export class Tokens {
   }
 
   /** Whether `envoys replace` has surely given back the one use of this machine, at every bolt. */
-  #isFreed(machine: EnrollingMachine): boolean {
-    const { scene, machines } = this.#truth;
+  #isFreed(machine: Applicant): boolean {
+    const { scene, applicants } = this.#truth;
     const order = machine.removal?.order;
     if (order?.answer?.type !== "taken-out" || order.answer.kind !== "replace" || order.answer.missing.length > 0)
       return false;
     const isPlain =
-      machine.askingSinceUs === null && !machines.mayBeRenamed(machine) && machines.takeOutsOf(machine).length === 1;
+      machine.askingSinceUs === null &&
+      !applicants.mayBeRenamed(machine) &&
+      applicants.takeOutsOf(machine).length === 1;
     // A reply that is on its way may have been decided before the removal.
     const isSettled = (order.answeredUs ?? Infinity) + 10_000_000 < scene.world.loop.nowUs;
     const hasPair = scene.world.processes.some(({ config }) => config.peers !== undefined);

@@ -9,7 +9,8 @@ import type { Refusal } from "../../../src/core/kernel/refusal.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
-import type { Visit, Visits } from "./visits.ts";
+import type { Visit } from "../machines/machine-history.ts";
+import { isSteadyFor } from "./steady.ts";
 import { isTakenBack } from "../../invariants/leaks.ts";
 
 /** In check-in intervals: no bolt calls a connected machine offline before the first, and every bolt by the second. */
@@ -17,11 +18,9 @@ const offline = { from: 2, by: 8 } as const;
 
 export class GivingWay implements Judge {
   readonly #scene: Scene;
-  readonly #visits: Visits;
 
-  constructor(scene: Scene, visits: Visits) {
+  constructor(scene: Scene) {
     this.#scene = scene;
-    this.#visits = visits;
   }
 
   /** Whether a machine that a server forgets in this step may be giving way. One that was taken back may do so in vain. */
@@ -33,13 +32,13 @@ export class GivingWay implements Judge {
   /** Why this machine must not give way in a step with these effects; null if it may. */
   whyNot(server: SimProcess, envoy: SimEnvoy, effects: readonly Effect[], startedUs: number): string | null {
     const writes = effects.flatMap((effect) => (effect.type === "store" ? effect.writes : []));
-    const last = this.#visits.at(server).get(envoy);
+    const last = this.#scene.machines.visitOf(envoy, server);
     if (writes.filter(({ type }) => type === "forget").length > 1) return "and another for one newcomer";
     if (this.#intervalsSince(startedUs) < offline.from) return "for a newcomer just after its start";
     if (last === undefined) return null;
-    const hasRunSince = envoy.isUp() && (this.#visits.lives.get(envoy)?.sinceUs ?? Infinity) < last.atUs;
+    const hasRunSince = envoy.isUp() && (this.#scene.machines.of(envoy)?.life.sinceUs ?? Infinity) < last.atUs;
     const isHeard = this.#intervalsSince(last.atUs) < 1 && last.reply !== "enrolled";
-    if (hasRunSince && isHeard && envoy.isHealthy() && this.#visits.isSteadyFor(2 * this.#scene.scenario.bolts.checkin))
+    if (hasRunSince && isHeard && envoy.isHealthy() && isSteadyFor(this.#scene, 2 * this.#scene.scenario.bolts.checkin))
       return "which is online";
     const longer = this.#deadAt(server, envoy).find(({ atUs }) => atUs < last.atUs - 2_000_000 && atUs > startedUs);
     if (longer !== undefined) return `although ${longer.envoy.hostname} has been silent for longer`;
@@ -67,7 +66,7 @@ export class GivingWay implements Judge {
     return server.disk.saved().envoys.flatMap(({ record: { envoy, state } }) => {
       const one = state.type === "held" || state.type === "granted" ? this.#scene.world.envoyById(envoy) : undefined;
       if (one === undefined) return [];
-      if (this.#visits.at(server).get(one)?.reply === "left" && !isTakenBack(server, one)) return [];
+      if (this.#scene.machines.visitOf(one, server)?.reply === "left" && !isTakenBack(server, one)) return [];
       return one.enrollment.token.message.pattern === enrollment.token.message.pattern ? one : [];
     });
   }
@@ -77,7 +76,7 @@ export class GivingWay implements Judge {
     if (!this.#scene.judges("P6 a dead ephemeral machine gives way", this.#isCalm(server))) return [];
     const { envoys } = this.#scene.world;
     return this.#groupAt(server, like).flatMap((one) => {
-      const last = this.#visits.at(server).get(one);
+      const last = this.#scene.machines.visitOf(one, server);
       const isPlain =
         one.placement()?.generation === 1 && !envoys.some((other) => other !== one && other.id === one.id);
       const isDead = last?.reply === "same" && !one.isUp() && this.#intervalsSince(last.atUs) > offline.by;
@@ -86,14 +85,14 @@ export class GivingWay implements Judge {
   }
 
   #isBeingForgotten(server: SimProcess, envoy: SimEnvoy): boolean {
-    return envoy.departures.forgottenUs(server.id) >= (this.#visits.at(server).get(envoy)?.atUs ?? 0);
+    return envoy.departures.forgottenUs(server.id) >= (this.#scene.machines.visitOf(envoy, server)?.atUs ?? 0);
   }
 
   #isCalm(server: SimProcess): boolean {
     const { world, scenario } = this.#scene;
     const isFenced = server.status()?.bolts.some(({ id, marks }) => id === server.id && marks.includes("fenced"));
     const mayKeep = world.installer !== null || server.status()?.rollout !== undefined || isFenced !== false;
-    return !mayKeep && this.#visits.isSteadyFor(offline.by * scenario.bolts.checkin);
+    return !mayKeep && isSteadyFor(this.#scene, offline.by * scenario.bolts.checkin);
   }
 
   #intervalsSince(atUs: number): number {

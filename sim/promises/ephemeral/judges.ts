@@ -7,20 +7,12 @@ import type { Judge } from "../judge.ts";
 import { Forgetting } from "./forgetting.ts";
 import { Service } from "./service.ts";
 import { vanishedJudge } from "./vanished.ts";
-import { Visits } from "./visits.ts";
 import { GivingWay } from "./giving-way.ts";
 
 export function ephemeralJudges(truth: GroundTruth): Judge[] {
   const { scene } = truth;
   const isAboutOne = (value: unknown): boolean => typeof value === "string" && isEphemeralPattern(value);
   if (!scene.scenario.steps.some((step) => Object.values(step).some(isAboutOne))) return [];
-  const visits = new Visits(scene);
-  const givingWay = new GivingWay(scene, visits);
-  return [
-    visits,
-    givingWay,
-    new Forgetting(scene, visits, givingWay),
-    new Service(truth, visits),
-    vanishedJudge(scene, visits),
-  ];
+  const givingWay = new GivingWay(scene);
+  return [givingWay, new Forgetting(scene, givingWay), new Service(truth), vanishedJudge(scene)];
 }

@@ -11,7 +11,7 @@ import { askedBy, type GroundTruth } from "../enrollment/ground-truth.ts";
 import type { News } from "../enrollment/news.ts";
 import type { SentRequest } from "../history.ts";
 import type { Judge } from "../judge.ts";
-import type { Visits } from "./visits.ts";
+import { isSteadyFor } from "./steady.ts";
 
 /** An agent that has failed for long asks again within this time, or within a few intervals. */
 const retryUs = 70_000_000;
@@ -20,16 +20,14 @@ const judgedElsewhere = /^(?:VOUCHER_(?:REFUSED|EXPIRED)|LICENSE_\w+|NO_OWNER|EN
 
 export class Service implements Judge {
   readonly #truth: GroundTruth;
-  readonly #visits: Visits;
   /** By the name or pattern: when a ban was first ordered, and the confirmed one. */
   readonly #orderedUs = new Map<string, number>();
   readonly #bans = new Map<string, News>();
   /** By machine and server, the code of the last answer if that was a refusal. A newcomer asks several bolts in turn. */
   readonly #refusals = new Map<string, { readonly code: string; readonly atUs: number }>();
 
-  constructor(truth: GroundTruth, visits: Visits) {
+  constructor(truth: GroundTruth) {
     this.#truth = truth;
-    this.#visits = visits;
   }
 
   onRequest({ request, sentUs }: SentRequest): void {
@@ -79,10 +77,11 @@ export class Service implements Judge {
     const { world, scenario } = scene;
     const timeoutUs = retryUs + 3 * scenario.bolts.checkin;
     const fromUs = world.loop.nowUs - timeoutUs;
-    for (const [envoy, { sinceUs }] of this.#visits.lives) {
+    for (const { envoy, life } of scene.machines.ephemeral) {
+      const { sinceUs } = life;
       if (sinceUs > fromUs || 1_000 * (envoy.servedMs ?? 0) > sinceUs - 2_000_000 || !isWelcome(envoy)) continue;
       // An order to remove it may have been carried out without an answer. The judge of removals follows that.
-      if ((this.#truth.machines.get(envoy.id)?.removal ?? null) !== null) continue;
+      if ((this.#truth.applicants.get(envoy.id)?.removal ?? null) !== null) continue;
       const owner = envoy.placement()?.owner;
       const asked = owner === undefined ? envoy.enrollment.endpoints.map(({ bolt }) => bolt) : [owner];
       const refusalOf = ({ name }: SimProcess): string => {
@@ -95,7 +94,7 @@ export class Service implements Judge {
       );
       const [server] = scene.judges("P6 an ephemeral machine gets in", !hasReason) ? active : [];
       const isHindered = world.calm.had(/^(?:cut-off|lost-answer|agent-(?:slow|deaf))$/u, { fromUs, toUs: Infinity });
-      if (server !== undefined && !isHindered && this.#visits.isSteadyFor(timeoutUs))
+      if (server !== undefined && !isHindered && isSteadyFor(scene, timeoutUs))
         scene.fail("P6", server, `does not let ${envoy.hostname} in; its last refusal was ${refusalOf(server)}`);
     }
   }

@@ -6,13 +6,14 @@ import { ephemeralFindings } from "../../../src/adapters/checks/ephemeral-checks
 import { append } from "../../../src/core/kernel/collections.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
-import type { Visit, Visits } from "./visits.ts";
+import type { Visit } from "../machines/machine-history.ts";
+import { isSteadyFor } from "./steady.ts";
 
 const fewest = 5;
 /** In check-in intervals: a bolt has found a machine offline by the first, and the judge looks until the second. */
 const noticed = { from: 6, to: 8 } as const;
 
-export function vanishedJudge(scene: Scene, visits: Visits): Judge {
+export function vanishedJudge(scene: Scene): Judge {
   const { loop, processes } = scene.world;
   const { checkin } = scene.scenario.bolts;
   /** When each server last had no warning about each token, and when it last had a reason for one. */
@@ -24,12 +25,14 @@ export function vanishedJudge(scene: Scene, visits: Visits): Judge {
     const key = `${server.name} ${pattern}`;
     const unsigned = all.filter(({ reply }) => reply !== "left");
     const steady = unsigned.filter(({ envoy, atUs }) => {
-      return envoy.isUp() && intervalsSince(atUs) < 1.2 && (visits.lives.get(envoy)?.sinceUs ?? Infinity) < atUs;
+      return envoy.isUp() && intervalsSince(atUs) < 1.2 && (scene.machines.of(envoy)?.life.sinceUs ?? Infinity) < atUs;
     });
     const silent = unsigned.length - steady.length;
-    const survivors = steady.filter(({ envoy }) => intervalsSince(visits.lives.get(envoy)?.sinceUs) > 2 * noticed.to);
+    const survivors = steady.filter(
+      ({ envoy }) => intervalsSince(scene.machines.of(envoy)?.life.sinceUs) > 2 * noticed.to,
+    );
     const isNew = intervalsSince(quietUs.get(key)) < 1;
-    const isSteady = (): boolean => visits.isSteadyFor((noticed.to + 1) * checkin);
+    const isSteady = (): boolean => isSteadyFor(scene, (noticed.to + 1) * checkin);
     if (silent >= fewest && (!isNew || silent >= survivors.length || !isSteady())) reasonUs.set(key, loop.nowUs);
     if (warns) {
       // A sign-off is lost with the disk, or if the bolt is hindered before it is stored.
@@ -57,10 +60,11 @@ export function vanishedJudge(scene: Scene, visits: Visits): Judge {
   return {
     check() {
       if (scene.world.installer?.isMixed() === true) return;
-      for (const server of processes.filter((one) => visits.at(one).size > 0 && one.outline() !== null)) {
+      for (const server of processes) {
+        const visits = scene.machines.visitsTo(server);
+        if (visits.length === 0 || server.outline() === null) continue;
         const byToken = new Map<string, Visit[]>();
-        for (const visit of visits.at(server).values())
-          append(byToken, visit.envoy.enrollment.token.message.pattern, visit);
+        for (const visit of visits) append(byToken, visit.envoy.enrollment.token.message.pattern, visit);
         const [{ says } = { says: "" }] = ephemeralFindings(server.ephemeralReport());
         if (says.includes("other tokens")) continue;
         for (const [pattern, all] of byToken) judge(server, pattern, all, says.includes(pattern));

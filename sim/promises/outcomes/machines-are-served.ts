@@ -10,9 +10,9 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
+import { isServed } from "../machines/exchange.ts";
+import { followedMax } from "../machines/record.ts";
 
-/** In a larger world only so many machines are followed. */
-const followedMax = 100;
 /** After these faults a machine may not know where its bolt is, or not trust it. */
 const estranging = /^(?:move|new-tls-key|certificate-ends|take-address|swap-addresses|agent-damage|agent-old-image)$/u;
 
@@ -20,8 +20,6 @@ export function machinesAreServed(scene: Scene): Judge {
   const { world, history } = scene;
   /** Since when each machine has run without trouble of its own. */
   const steady = new Map<SimEnvoy, { readonly life: number; readonly sinceUs: number }>();
-  /** The process that has last served each. */
-  const servers = new Map<SimEnvoy, { readonly by: SimProcess; readonly epoch: number }>();
   /** Those that were last told that they are not to be served. Other judges see that this is true. */
   const refused = new Set<SimEnvoy>();
 
@@ -48,18 +46,16 @@ export function machinesAreServed(scene: Scene): Judge {
     if (!scene.judges("any: a machine is not served", isKnown && isWhole && world.calm.isClear(span, "links"))) return;
     const fail = (promise: "O8" | "O9" | "O10", when: string): void =>
       scene.fail(promise, owner, `has a machine that nobody serves ${when}; ${envoy.hostname}`);
-    const { by, epoch } = servers.get(envoy) ?? {};
+    const { by, epoch } = scene.machines.of(envoy)?.service ?? {};
     if (!world.calm.had("outage", span)) fail("O10", "although all servers run");
     else if (owner.isServing() && by === owner && epoch === owner.epoch()) fail("O8", "while another server is down");
     else if (!owner.isUp() && isTakenOver(envoy, owner, span)) fail("O9", "after it was taken over");
   };
 
   return {
-    onBoltReply: (envoy, by, _request, { type }) => {
-      if (type === "refused") refused.add(envoy);
-      if (type !== "same" && type !== "policy") return;
-      refused.delete(envoy);
-      servers.set(envoy, { by, epoch: by.epoch() });
+    onBoltReply: (envoy, _by, _request, reply) => {
+      if (reply.type === "refused") refused.add(envoy);
+      else if (isServed(reply)) refused.delete(envoy);
     },
     check: () => {
       const { nowUs } = world.loop;

@@ -14,7 +14,6 @@ const defaultIntervalUs = 300_000_000;
 const signedPauseUs = 30_000_000;
 /** Timers are rounded to milliseconds. */
 const slackUs = 5_000;
-const machinesMax = 1_000;
 
 interface Life {
   /** Whether a run has begun and not ended, in this process or an earlier one. */
@@ -34,7 +33,7 @@ export function agentStartsJudge(scene: Scene): Judge {
   const fail = (agent: SimEnvoy, text: string): void => scene.fail("P3", null, `${agent.hostname} ${text}`);
 
   const begin = (agent: SimEnvoy, isInRun: boolean, isEnrolled: boolean): void => {
-    if (lives.size >= machinesMax && !lives.has(agent)) return;
+    if (scene.machines.of(agent) === undefined) return;
     const tenthUs = (agent.interval ?? defaultIntervalUs) / 10;
     const spanUs = isInRun || agent.spreadMs === null ? tenthUs : 1_000 * agent.spreadMs;
     const askByUs = scene.world.loop.nowUs + spanUs;

@@ -8,7 +8,7 @@ import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import type { AgentAct } from "../../world/context.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { Judge, Scene } from "../judge.ts";
-import { Followed, isOwnTakeBack } from "./timeouts.ts";
+import { isOwnTakeBack } from "./timeouts.ts";
 
 interface Watched {
   /** The life in which it has taken a push that no check-in has followed, and the checks that found it idle since. */
@@ -16,9 +16,11 @@ interface Watched {
   run: { policy: HeldPolicy; isWithdrawn: boolean; isCut: boolean } | null;
 }
 
+const newWatched = (): Watched => ({ push: null, run: null });
+
 export class Interruptions implements Judge {
   readonly #scene: Scene;
-  readonly #followed = new Followed<Watched>(() => ({ push: null, run: null }));
+  readonly #watched = new Map<SimEnvoy, Watched>();
 
   constructor(scene: Scene) {
     this.#scene = scene;
@@ -26,12 +28,13 @@ export class Interruptions implements Judge {
 
   /** A machine that has taken its version back runs another catalog than the one that it holds. */
   onRun(envoy: SimEnvoy, { fingerprint }: AppliedRun): void {
-    const run = this.#followed.states.get(envoy)?.run;
+    const run = this.#watched.get(envoy)?.run;
     if (run && isOwnTakeBack(envoy, fingerprint)) run.policy = envoy.work?.guard?.before ?? run.policy;
   }
 
   onAgent(envoy: SimEnvoy, act: AgentAct, message?: AgentRequest | AgentReply): void {
-    const watched = act === "applies" ? this.#followed.of(envoy) : this.#followed.states.get(envoy);
+    const watched =
+      act === "applies" ? this.#scene.machines.stateIn(this.#watched, envoy, newWatched) : this.#watched.get(envoy);
     if (watched === undefined) return;
     const { run } = watched;
     if (act === "is pushed") watched.push = { life: envoy.life(), idle: 0 };
@@ -54,7 +57,7 @@ export class Interruptions implements Judge {
   }
 
   check(): void {
-    for (const [envoy, watched] of this.#followed.states) {
+    for (const [envoy, watched] of this.#watched) {
       const { push } = watched;
       if (push?.life !== envoy.life() || envoy.isAsking || envoy.saved === null || ++push.idle !== 2) continue;
       this.#scene.fail("P2", null, `${envoy.hostname} does not check in after a push`);

@@ -7,13 +7,13 @@ import { rolloutJudges } from "../rollouts/judges.ts";
 import { agentStartsJudge } from "./agent-starts.ts";
 import { Ahead } from "./ahead.ts";
 import { Answers } from "./answers.ts";
+import { Applied } from "./applied.ts";
 import { Errands } from "./errands.ts";
 import { Explanations } from "./explanations.ts";
 import { FirstRuns } from "./first-runs.ts";
 import { Folders } from "./folders.ts";
 import { Interruptions } from "./interruptions.ts";
 import { LastWord } from "./last-word.ts";
-import { Machines } from "./machines.ts";
 import { Publications } from "./publications.ts";
 import { Pushes } from "./pushes.ts";
 import { Signatures } from "./signatures.ts";
@@ -25,7 +25,7 @@ export function policyJudges(scene: Scene): Judge[] {
   const ahead = new Ahead(scene, publications);
   const kinds = [
     LastWord,
-    Machines,
+    Applied,
     Pushes,
     Interruptions,
     Answers,

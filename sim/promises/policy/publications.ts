@@ -148,11 +148,13 @@ export class Publications implements Judge {
    * one. Null if it serves none, or no answer or status has named that other one.
    */
   givenBy(server: SimProcess, reply: Served): ServedPolicy | null {
-    const { policy: served = null, rollout } = server.status() ?? {};
+    const served = server.outline()?.policy ?? null;
     const isMeant = ({ row, version }: ServedPolicy): boolean =>
       (reply.type === "same" || reply.version === version) && (row === null || reply.mark?.includes(row) !== false);
     const isFrozen = reply.pauses?.pauses.some(({ kind }) => kind === "freeze") === true;
-    if (served === null || (rollout === undefined && !isFrozen) || isMeant(served)) return served;
+    if (served === null || isMeant(served)) return served;
+    const rollout = server.status()?.rollout;
+    if (rollout === undefined && !isFrozen) return served;
     const bases = [...this.#seen.values()].filter(
       (one) => (one.version === rollout?.base || (isFrozen && this.mayBeFrozen(one.tree))) && isMeant(one),
     );

@@ -12,6 +12,7 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
+import { followedMax } from "../machines/record.ts";
 import { isMatch } from "./catalog-twin.ts";
 import { runUs, serverOf, signedPauseUs } from "./timeouts.ts";
 import type { Publications } from "./publications.ts";
@@ -40,8 +41,6 @@ interface Owed extends Before {
   readonly bolts: Set<string | undefined>;
 }
 
-const machinesMax = 300;
-
 export class Pushes implements Judge {
   readonly #scene: Scene;
   readonly #publications: Publications;
@@ -65,7 +64,7 @@ export class Pushes implements Judge {
     const { request } = sent;
     if (request.type !== "push") return;
     if (!request.dryRun) this.#orders.push({ sent, choice: request.choice });
-    const envoys = this.#scene.world.envoys.slice(0, machinesMax);
+    const envoys = this.#scene.world.envoys.slice(0, followedMax);
     const known = new Set(sent.to.status()?.bolts.map(({ id }) => id));
     this.#before.set(sent, new Map(envoys.map((envoy) => [envoy, this.#stateOf(envoy, known)])));
   }
@@ -96,9 +95,9 @@ export class Pushes implements Judge {
   }
 
   onRun(envoy: SimEnvoy, { trigger }: AppliedRun): void {
-    const { loop, envoys } = this.#scene.world;
+    const { loop } = this.#scene.world;
     const life = envoy.life();
-    const isFirst = envoys.length <= machinesMax && this.#ran.get(envoy)?.life !== life;
+    const isFirst = this.#scene.machines.hasAllMachines() && this.#ran.get(envoy)?.life !== life;
     if (trigger === "push" || isFirst) this.#ran.set(envoy, { atUs: loop.nowUs, life });
     if (
       trigger === "push" &&

@@ -16,9 +16,10 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
+import { followedMax } from "../machines/record.ts";
 import type { Ahead } from "./ahead.ts";
 import { isCatalogOf, isMatch, resourcesFor } from "./catalog-twin.ts";
-import { Followed, serverOf, signedPauseUs, spareUs, watchedMax, peersOf } from "./timeouts.ts";
+import { serverOf, signedPauseUs, spareUs, watchedMax, peersOf } from "./timeouts.ts";
 import type { Publications } from "./publications.ts";
 
 interface Watched {
@@ -29,12 +30,14 @@ interface Watched {
   ran: { readonly held: unknown; readonly life: number; readonly startedMs: number } | null;
 }
 
+const newWatched = (): Watched => ({ trust: null, heldAtStart: null, ran: null });
+
 export class Signatures implements Judge {
   readonly #scene: Scene;
   readonly #publications: Publications;
   readonly #ahead: Ahead;
   readonly #authors: SimAuthors;
-  readonly #followed = new Followed<Watched>(() => ({ trust: null, heldAtStart: null, ran: null }));
+  readonly #watched = new Map<SimEnvoy, Watched>();
   /** The last signed version that each server was seen to serve. */
   readonly #served = new Map<SimProcess, { readonly state: SignedState; readonly atUs: number }>();
   readonly #states = new Map<string, SignedState | null>();
@@ -49,7 +52,7 @@ export class Signatures implements Judge {
   onEvent(event: ScenarioEvent): void {
     const isReset = "do" in event ? event.do === "pin-authors" : event.fault === "agent-old-image";
     if (!isReset || !("envoys" in event)) return;
-    for (const [envoy, watched] of this.#followed.states)
+    for (const [envoy, watched] of this.#watched)
       if (isMatch(String(event.envoys), envoy.hostname)) watched.trust = null;
   }
 
@@ -82,13 +85,16 @@ export class Signatures implements Judge {
   }
 
   onAgent(envoy: SimEnvoy, act: AgentAct): void {
-    const watched = act === "applies" && envoy.authors !== null ? this.#followed.of(envoy) : undefined;
+    const watched =
+      act === "applies" && envoy.authors !== null
+        ? this.#scene.machines.stateIn(this.#watched, envoy, newWatched)
+        : undefined;
     if (watched !== undefined) watched.heldAtStart = envoy.work?.policy;
   }
 
   onRun(envoy: SimEnvoy, run: AppliedRun): void {
-    if (envoy.authors === null && !this.#followed.states.has(envoy)) return;
-    const watched = this.#followed.of(envoy);
+    if (envoy.authors === null && !this.#watched.has(envoy)) return;
+    const watched = this.#scene.machines.stateIn(this.#watched, envoy, newWatched);
     if (watched === undefined) return;
     this.#judgeTrust(envoy, watched);
     const held = envoy.work?.policy;
@@ -113,7 +119,7 @@ export class Signatures implements Judge {
 
   check(): void {
     if (this.#authors.lists.size === 0) return;
-    for (const [envoy, watched] of this.#followed.states) this.#judgeTrust(envoy, watched);
+    for (const [envoy, watched] of this.#watched) this.#judgeTrust(envoy, watched);
     for (const server of this.#scene.world.processes.slice(0, watchedMax)) this.#judgeServed(server);
   }
 
@@ -121,7 +127,7 @@ export class Signatures implements Judge {
   audit(audit: Audit): void {
     const { world, scenario } = this.#scene;
     if (this.#authors.lists.size === 0 || spareUs(audit) < 3 * scenario.bolts.checkin) return;
-    for (const envoy of world.envoys.slice(0, 200)) {
+    for (const envoy of world.envoys.slice(0, followedMax)) {
       const server = serverOf(this.#scene, envoy);
       const content = this.#publications.contentOf(server?.status()?.policy?.tree ?? null);
       const live = this.#authors.stateOf(content?.signing);

@@ -15,7 +15,6 @@ const redialUs = 30_000_000;
 const spreadIntervals = 8;
 /** The most servers whose status is read at each check. */
 export const watchedMax = 24;
-const followedMax = 100;
 
 /** The quiet time that is left after every bolt has had time to get the live version; negative if there was too little. */
 export function spareUs({ members, quietUs }: Audit): number {
@@ -45,19 +44,4 @@ export function isOwnTakeBack({ work, machine }: SimEnvoy, fingerprint: string |
 export function peersOf(server: SimProcess, { members }: Audit): readonly SimProcess[] {
   const listed = new Set(server.status()?.bolts.map(({ id }) => id));
   return members.filter((one) => listed.has(one.id) && one.genesis() === server.genesis());
-}
-
-/** A state for each of the first machines that a judge meets. A large fleet is judged by these. */
-export class Followed<State> {
-  readonly states = new Map<SimEnvoy, State>();
-  readonly #make: () => State;
-
-  constructor(make: () => State) {
-    this.#make = make;
-  }
-
-  of(envoy: SimEnvoy): State | undefined {
-    if (this.states.size < followedMax && !this.states.has(envoy)) this.states.set(envoy, this.#make());
-    return this.states.get(envoy);
-  }
 }

@@ -21,7 +21,7 @@ import {
   type FilterInputs,
   type Whereabouts,
 } from "./fleet-truth.ts";
-import type { LoggedMachine } from "./machine-log.ts";
+import type { KeyHistory } from "../machines/key-history.ts";
 import { isShownAs, shownFacts } from "./machine-facts.ts";
 import { judgePolicyState, policyStateBy } from "./policy-states.ts";
 import { judgePresence } from "./presence.ts";
@@ -56,7 +56,7 @@ export function viewOf(evidence: Evidence, readings: Walk<Sourced>): View {
 }
 
 /** The standing of a machine since the moment up to which its bolt is known; null if the view lacks that bolt. */
-export function standingIn(evidence: Evidence, machine: LoggedMachine, { known, toUs }: View): Whereabouts | null {
+export function standingIn(evidence: Evidence, machine: KeyHistory, { known, toUs }: View): Whereabouts | null {
   const bolt = machine.sessions.findLast(({ fromUs }) => fromUs < toUs)?.server.id;
   const fromUs = bolt === undefined ? undefined : known.get(bolt);
   if (fromUs === undefined || mayBePromised(evidence, machine, { fromUs, toUs })) return null;
@@ -83,8 +83,8 @@ export function boundsOf(
   view: View,
 ): (passes: (standing: Whereabouts) => boolean | undefined) => { readonly least: number; readonly most: number } {
   const sure: Whereabouts[] = [];
-  let unsure = evidence.log.hasAllMachines() ? 0 : Infinity;
-  for (const machine of evidence.log.machines.values()) {
+  let unsure = evidence.scene.machines.hasAllMachines() ? 0 : Infinity;
+  for (const machine of evidence.scene.machines.known.values()) {
     if (machine.knownUs > view.toUs + 60_000_000) continue;
     if (wasTakenOut(evidence, machine, view.fromUs) && !mayLinger(evidence, machine, view)) continue;
     const standing = standingIn(evidence, machine, view);
@@ -147,7 +147,7 @@ export function judgeEnvoyReadings(evidence: Evidence, readings: readonly Readin
 }
 
 /** Any bolt gives the same list again for ten minutes. A count or an offset needs the version in the bolt's own copies. */
-function judgeAtVector({ scene, log, calm }: Evidence, origin: Sourced, walk: Walk<Sourced>): void {
+function judgeAtVector({ scene, calm }: Evidence, origin: Sourced, walk: Walk<Sourced>): void {
   const isOfCopies = origin.answer.bolts.every(({ bolt, source }) => source !== "live" || bolt === origin.server.id);
   for (const { server, request, answer, toUs, areAllThere } of walk) {
     const fail = (text: string): void => scene.fail("P5", server, `an answer at a vector ${text}`);
@@ -162,7 +162,7 @@ function judgeAtVector({ scene, log, calm }: Evidence, origin: Sourced, walk: Wa
     if (answer.bolts.some(({ bolt, version }) => version !== null && given.get(bolt) !== JSON.stringify(version)))
       fail("has another version");
     const isLater = ({ envoy, lastRunMs }: EnvoyReport): boolean => {
-      const machine = log.machines.get(envoy);
+      const machine = scene.machines.known.get(envoy);
       return machine !== undefined && startUsOf(machine, { startedMs: lastRunMs }) > origin.toUs;
     };
     if (answer.envoys?.some(isLater)) fail("has a later run");
@@ -222,7 +222,7 @@ function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"envoys", "envoys">>
   if (isRanked && listed.size < rows.length) fail("from its own copies has a machine twice");
   const [first] = places;
   const last = lastOf(walk).answer.next === null ? null : places.at(-1);
-  for (const machine of evidence.log.machines.values()) {
+  for (const machine of evidence.scene.machines.known.values()) {
     const standing = standingIn(evidence, machine, view);
     const place = standing && placeOf(standing);
     if (standing === null || place === null) continue;
@@ -256,12 +256,12 @@ function judgeMoving(
   view: View,
   listed: ReadonlyMap<EnvoyId, readonly EnvoyReport[]>,
 ): void {
-  const { scene, log, calm } = evidence;
+  const { scene, calm } = evidence;
   const { bolt = null, at = null } = walk[0].request;
   const lately = { fromUs: view.fromUs - 8 * calm.heartbeatUs, toUs: view.toUs };
   if (bolt !== null || at !== null || !calm.isClear(lately, "servers") || !walk.every(({ areAllThere }) => areAllThere))
     return;
-  for (const machine of log.machines.values()) {
+  for (const machine of scene.machines.known.values()) {
     const before = machine.sessions.findLast(({ fromUs }) => fromUs < view.fromUs);
     const after = machine.sessions.find(({ toUs }) => toUs > view.toUs);
     if (before === undefined || after === undefined || machine.hostnames.size > 1 || machine.enrolledUs > before.fromUs)
@@ -288,17 +288,17 @@ function isOutranked({ machine, session }: Whereabouts): boolean {
 
 /** `isMerged`: the answer had the rows of all bolts side by side, and so could tell which is the newest. */
 function judgeRow(evidence: Evidence, row: EnvoyReport, view: View, isMerged: boolean): void {
-  const { scene, log } = evidence;
+  const { scene } = evidence;
   const fail = (promise: "P4" | "P5", text: string): void =>
     scene.fail(promise, view.server, `shows ${row.hostname} ${text}`);
-  const machine = log.machines.get(row.envoy);
-  if (machine === undefined) return log.hasAllMachines() ? judgeStranger(evidence, row, view) : undefined;
+  const machine = scene.machines.known.get(row.envoy);
+  if (machine === undefined) return scene.machines.hasAllMachines() ? judgeStranger(evidence, row, view) : undefined;
   const fromUs = view.known.get(row.bolt) ?? 0;
   if (wasTakenOut(evidence, machine, fromUs) && !mayLinger(evidence, machine, view))
     fail("P5", "after it was taken out");
   if (
     row.lastRun > 0 &&
-    log.hasAllRuns() &&
+    scene.machines.hasAllRuns() &&
     !machine.made.some(
       (run) =>
         run.startedMs === row.lastRunMs &&
@@ -346,7 +346,7 @@ function judgeStranger({ scene }: Evidence, row: EnvoyReport, { server }: View):
 }
 
 function judgeFacts(evidence: Evidence, row: EnvoyReport, view: View): void {
-  const machine = evidence.log.machines.get(row.envoy);
+  const machine = evidence.scene.machines.known.get(row.envoy);
   if (machine === undefined || machine.isCloned) return;
   const shown = shownFacts(row);
   const standing = standingIn(evidence, machine, view);
@@ -447,7 +447,7 @@ function judgeShown(evidence: Evidence, reading: ReadingOf<"envoy-show", "envoy"
 function judgeUnknown(evidence: Evidence, reading: ReadingOf<"envoy-show", "refused">): void {
   if (reading.answer.refusal.code !== "ENVOY_UNKNOWN") return;
   const text = reading.request.envoy.toLowerCase();
-  for (const machine of evidence.log.machines.values()) {
+  for (const machine of evidence.scene.machines.known.values()) {
     const standing = whereaboutsOf(evidence, machine, reading);
     if (standing === null || !reading.members.includes(standing.session.server.id) || isOutranked(standing)) continue;
     if (mayBeRemoved(evidence, machine, reading)) continue;

@@ -4,7 +4,7 @@ import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { FailingSince } from "../../../src/core/protocol/runs.ts";
 import { boundsOf, standingIn, viewOf } from "./envoy-lists.ts";
 import { startUsOf, statusBy, type Evidence, type Whereabouts } from "./fleet-truth.ts";
-import { boltsOf, type LoggedMachine } from "./machine-log.ts";
+import { boltsOf, type KeyHistory } from "../machines/key-history.ts";
 import { withoutLosses } from "./moved-runs.ts";
 import { readingsOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
 import { judgeRunSources } from "./run-lists.ts";
@@ -53,7 +53,7 @@ function judgeFailures(evidence: Evidence, reading: ReadingOf<"run-failures", "r
     fail(`says that ${failing} envoys fail, and ${all.least} to ${all.most} do`);
   if (more && all.least === all.most && all.most < 20 && evidence.calm.holds(reading, "members"))
     fail("leaves out some of a few");
-  const machines = [...evidence.log.machines.values()];
+  const machines = [...evidence.scene.machines.known.values()];
   const taken = machines.flatMap(({ acknowledged }) => acknowledged);
   for (const resource of new Set([
     ...taken.flatMap(({ run }) => failedIn(run)),
@@ -83,7 +83,7 @@ function judgeFailures(evidence: Evidence, reading: ReadingOf<"run-failures", "r
 
 /** The acknowledged runs in a row in which a resource failed, the oldest first, up to the one that an answer names. */
 interface Series {
-  readonly machine: LoggedMachine;
+  readonly machine: KeyHistory;
   readonly newest: Run;
   readonly runs: readonly Run[];
   /** Whether the run before them was acknowledged too, or there was none. */
@@ -91,8 +91,8 @@ interface Series {
 }
 
 /** Null if that run is not known, or a restored agent may have given its number to two. */
-function seriesOf({ log, scene }: Evidence, of: { envoy: EnvoyId; number: number }, resource: Resource): Series | null {
-  const machine = log.machines.get(of.envoy);
+function seriesOf({ scene }: Evidence, of: { envoy: EnvoyId; number: number }, resource: Resource): Series | null {
+  const machine = scene.machines.known.get(of.envoy);
   const byNumber = new Map(machine?.acknowledged.map(({ run }) => [run.number, run]));
   const newest = byNumber.get(of.number);
   if (machine === undefined || newest === undefined || scene.struck.excuses("agent image", [machine.agent]))
@@ -202,7 +202,7 @@ function isNews(run: AppliedRun, before: AppliedRun | undefined): boolean {
 
 /** The last step has the machines that fail now, and all steps together have each reported run once. */
 function judgeTrend(evidence: Evidence, reading: ReadingOf<"run-trend", "run-trend">): void {
-  const { scene, log, calm } = evidence;
+  const { scene, calm } = evidence;
   const { server, answer, fromUs, toUs } = reading;
   const fail: Fail = (text) => scene.fail("P4", server, `runs trend ${text}`);
   judgeSources(evidence, "P4", withoutLosses(evidence, reading, false));
@@ -215,11 +215,11 @@ function judgeTrend(evidence: Evidence, reading: ReadingOf<"run-trend", "run-tre
   const isKept = (["clock", "twin", "agent image"] as const).every(
     (doubt) => !scene.struck.excuses(doubt, [server, ...read, ...scene.world.envoys], { fromUs: 0, toUs }),
   );
-  if (!isInSpan || !isKept || !log.hasAllMachines()) return;
+  if (!isInSpan || !isKept || !scene.machines.hasAllMachines()) return;
   const isRead = (id: string): boolean => answer.bolts.some(({ bolt }) => bolt === id);
   for (const field of ["runs", "failedRuns"] as const) {
     const bounds = { least: 0, most: 0 };
-    for (const machine of log.machines.values()) {
+    for (const machine of scene.machines.known.values()) {
       const { acknowledged, delivered, made } = machine;
       const counts = (run: Pick<Run, "error" | "counts">): boolean => field === "runs" || statusBy(run) !== "converged";
       const firsts = acknowledged.filter(

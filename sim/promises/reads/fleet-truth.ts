@@ -11,14 +11,7 @@ import { earlierReleaseOf } from "../../scenario/releases.ts";
 import { epochMs } from "../../world/clock.ts";
 import { outcomeOf, type SentRequest } from "../history.ts";
 import type { Scene } from "../judge.ts";
-import {
-  boltsOf,
-  mayHaveStopped,
-  type Acknowledged,
-  type LoggedMachine,
-  type MachineLog,
-  type Session,
-} from "./machine-log.ts";
+import { boltsOf, mayHaveStopped, type Acknowledged, type KeyHistory, type Session } from "../machines/key-history.ts";
 import { fitsFacts, sureFacts } from "./machine-facts.ts";
 import type { Facts as MachineFacts } from "../../../src/core/policy/facts.ts";
 import { overlaps, type Span, type Calm } from "../../world/calm.ts";
@@ -26,14 +19,13 @@ import { overlaps, type Span, type Calm } from "../../world/calm.ts";
 /** What the judges of readings are given. */
 export interface Evidence {
   readonly scene: Scene;
-  readonly log: MachineLog;
   readonly calm: Calm;
   /** From when on nothing more is ordered or broken, and all has come to rest; Infinity if that is never so. */
   readonly restUs: number;
 }
 
 export interface Whereabouts {
-  readonly machine: LoggedMachine;
+  readonly machine: KeyHistory;
   readonly session: Session;
   /** The newest run that its bolt had; null for none. */
   readonly run: Run | null | undefined;
@@ -62,12 +54,12 @@ export function driftBy(runs: readonly Run[]): Drift {
 }
 
 /** When a run of this machine really began. */
-export function startUsOf({ agent }: LoggedMachine, { startedMs }: Pick<Run, "startedMs">): number {
+export function startUsOf({ agent }: KeyHistory, { startedMs }: Pick<Run, "startedMs">): number {
   return 1_000 * (startedMs - agent.aheadMs - epochMs);
 }
 
 /** Null unless the machine was surely at one bolt all through the span. */
-export function whereaboutsOf(evidence: Evidence, machine: LoggedMachine, span: Span): Whereabouts | null {
+export function whereaboutsOf(evidence: Evidence, machine: KeyHistory, span: Span): Whereabouts | null {
   const session = machine.sessions.find((one) => one.fromUs < span.fromUs && span.toUs < endOf(evidence, machine, one));
   if (session === undefined || machine.isCloned || evidence.scene.world.hasTwin(session.server.id)) return null;
   const runs = settledRuns(evidence, machine, session, span);
@@ -90,17 +82,12 @@ export function whereaboutsOf(evidence: Evidence, machine: LoggedMachine, span: 
 }
 
 /** The last session goes on if its machine still checks in when all is at rest. */
-function endOf({ restUs }: Evidence, { sessions }: LoggedMachine, session: Session): number {
+function endOf({ restUs }: Evidence, { sessions }: KeyHistory, session: Session): number {
   return session === sessions.at(-1) && session.toUs > restUs - 1.5 * session.intervalUs ? Infinity : session.toUs;
 }
 
 /** The runs that the bolt took in this session; undefined if it may have taken one in the span, or has any from before. */
-function settledRuns(
-  { scene, calm }: Evidence,
-  machine: LoggedMachine,
-  session: Session,
-  span: Span,
-): Run[] | undefined {
+function settledRuns({ scene, calm }: Evidence, machine: KeyHistory, session: Session, span: Span): Run[] | undefined {
   const isOpen = ({ run, atUs }: Acknowledged): boolean => atUs >= span.fromUs && startUsOf(machine, run) <= span.toUs;
   if (machine.acknowledged.some(isOpen)) return undefined;
   const taken = machine.acknowledged.filter(({ server, placement, atUs }) => {
@@ -126,7 +113,7 @@ function distinctRuns(taken: readonly Acknowledged[]): Run[] {
 /** What the runs up to the one that a row names say, however old the row is; null if nobody acknowledged that run. */
 export function healthAt(
   { scene }: Evidence,
-  { agent, acknowledged, sessions, knownUs }: LoggedMachine,
+  { agent, acknowledged, sessions, knownUs }: KeyHistory,
   row: EnvoyReport,
 ): Pick<Whereabouts, "status" | "drift"> | null {
   const taken = acknowledged.filter(({ server }) => server.id === row.bolt);
@@ -150,7 +137,7 @@ export function healthAt(
 /** A bolt waits for two and a half of the intervals that it has observed, and less after the agent's process ended. */
 function reachabilityOf(
   { calm }: Evidence,
-  machine: LoggedMachine,
+  machine: KeyHistory,
   session: Session,
   span: Span,
 ): Reachability | undefined {
@@ -213,7 +200,7 @@ export function fitsFilter(filter: EnvoyFilter, facts: FilterInputs): boolean | 
 }
 
 /** Whether an operator had surely taken the machine out before this moment, at every bolt, and it never came back. */
-export function wasTakenOut(evidence: Evidence, machine: LoggedMachine, atUs: number): boolean {
+export function wasTakenOut(evidence: Evidence, machine: KeyHistory, atUs: number): boolean {
   const { history } = evidence.scene;
   return history.requests.some((sent) => {
     const { answer, sentUs, answeredUs } = sent;
@@ -236,7 +223,7 @@ function hasSpread({ scene, calm }: Evidence, { to, sentUs, answeredUs }: SentRe
 }
 
 /** The orders that have taken the machine out by the end of the span, or may have. */
-export function takeOutsOf({ scene }: Evidence, { agent, hostnames }: LoggedMachine, { toUs }: Span): SentRequest[] {
+export function takeOutsOf({ scene }: Evidence, { agent, hostnames }: KeyHistory, { toUs }: Span): SentRequest[] {
   return scene.history.requests.filter((sent) => {
     const { request, answer, sentUs } = sent;
     if (request.type !== "take-out" || request.dryRun || sentUs > toUs || outcomeOf(sent) === "refused") return false;
@@ -246,7 +233,7 @@ export function takeOutsOf({ scene }: Evidence, { agent, hostnames }: LoggedMach
 }
 
 /** Whether some bolts may know of a removal of the machine, while the one that serves it has not heard of that. */
-export function mayBeRemoved(evidence: Evidence, machine: LoggedMachine, span: Span): boolean {
+export function mayBeRemoved(evidence: Evidence, machine: KeyHistory, span: Span): boolean {
   const { enrolledUs } = machine;
   const isEnded = ({ sentUs }: SentRequest): boolean => sentUs < enrolledUs && enrolledUs < span.fromUs;
   return !takeOutsOf(evidence, machine, span).every(isEnded) && !evidence.calm.holds(span, "members");
@@ -256,7 +243,7 @@ export function mayBeRemoved(evidence: Evidence, machine: LoggedMachine, span: S
  * Whether a fault may have broken off a hand-over of this machine after the target's promise, and the target may not
  * hear the source. It cannot know then whether the machine is on its way.
  */
-export function mayBePromised({ scene, calm }: Evidence, { hostnames }: LoggedMachine, span: Span): boolean {
+export function mayBePromised({ scene, calm }: Evidence, { hostnames }: KeyHistory, span: Span): boolean {
   if (calm.isClear({ fromUs: span.fromUs - 8 * calm.heartbeatUs, toUs: span.toUs }, "servers")) return false;
   return (
     hostnames.size > 1 ||
@@ -273,7 +260,7 @@ export function mayBePromised({ scene, calm }: Evidence, { hostnames }: LoggedMa
  * Whether a bolt that the machine has left may still list it: one that was dead or cut off when another adopted the
  * machine, or whose disk or agent was restored. They find that out when they hear each other again.
  */
-export function mayLinger({ scene, calm }: Evidence, machine: LoggedMachine, span: Span): boolean {
+export function mayLinger({ scene, calm }: Evidence, machine: KeyHistory, span: Span): boolean {
   const { sessions, isCloned, agent, offeredTo, knownUs } = machine;
   const past = { fromUs: 0, toUs: span.toUs };
   if (isCloned || scene.struck.excuses("twin", boltsOf(machine), past)) return true;

@@ -12,7 +12,6 @@ import { judgeFailureReadings } from "./failures.ts";
 import { JournalJudge } from "./journals.ts";
 import { askLastQuestions } from "./last-questions.ts";
 import { judgeLastRuns } from "./last-runs.ts";
-import { MachineLog } from "./machine-log.ts";
 import { judgeStatusCounts } from "./policy-states.ts";
 import type { Reading } from "./readings.ts";
 import { judgeRefusals } from "./refusals.ts";
@@ -31,7 +30,6 @@ const serversMax = 30;
 
 export function readJudges(scene: Scene): Judge[] {
   const { world } = scene;
-  const log = new MachineLog();
   const journals = new JournalJudge(scene);
   const readings: Reading[] = [];
   /** Those from a time in which releases were mixed. */
@@ -62,7 +60,7 @@ export function readJudges(scene: Scene): Judge[] {
   const audit = (end: Audit): void => {
     const { members, running, quietUs } = end;
     const isAtRest = running.length > 0 && quietUs > 2 * scene.scenario.bolts.checkin;
-    const evidence = { scene, log, calm: world.calm, restUs: isAtRest ? world.loop.nowUs : Infinity };
+    const evidence = { scene, calm: world.calm, restUs: isAtRest ? world.loop.nowUs : Infinity };
     const turn = world.loop.trace.count();
     const server = members[turn % members.length];
     if (server !== undefined) {
@@ -96,10 +94,7 @@ export function readJudges(scene: Scene): Judge[] {
 
   return [
     {
-      onInput: (server, input) => log.onInput(server, input, world.loop.nowUs),
-      onRun: (envoy, run) => log.onRun(envoy, run, world.loop.nowUs),
-      onBoltReply: (envoy, by, request, reply) => {
-        log.onBoltReply(envoy, by, request, reply, world.loop.nowUs);
+      onBoltReply: (_envoy, by, _request, reply) => {
         if (reply.type === "enrolled") judgeEnrolled(scene, by, reply);
       },
       onRequest(sent) {

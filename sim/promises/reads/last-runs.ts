@@ -3,15 +3,15 @@
  * how the last run left its machine.
  */
 import { whereaboutsOf, startUsOf, statusBy, type Evidence } from "./fleet-truth.ts";
-import { mayHaveStopped, type LoggedMachine, type Session } from "./machine-log.ts";
+import { mayHaveStopped, type KeyHistory, type Session } from "../machines/key-history.ts";
 
 /** So many unreported runs wait on an agent's disk. */
 const queueLength = 20;
 
 export function judgeLastRuns(evidence: Evidence): void {
-  const { log, calm, restUs } = evidence;
-  if (restUs === Infinity || !log.hasAllRuns()) return;
-  for (const machine of log.machines.values()) {
+  const { scene, calm, restUs } = evidence;
+  if (restUs === Infinity || !scene.machines.hasAllRuns()) return;
+  for (const machine of scene.machines.known.values()) {
     const session = whereaboutsOf(evidence, machine, { fromUs: restUs, toUs: restUs })?.session;
     if (session === undefined) continue;
     // Reports are paced, and a bolt that could not write has had its agents wait.
@@ -23,7 +23,7 @@ export function judgeLastRuns(evidence: Evidence): void {
   }
 }
 
-function judgeState({ scene }: Evidence, machine: LoggedMachine, session: Session, sinceUs: number): void {
+function judgeState({ scene }: Evidence, machine: KeyHistory, session: Session, sinceUs: number): void {
   const { made, acknowledged, restarts } = machine;
   const real = made.findLast((run) => startUsOf(machine, run) < sinceUs);
   // A machine that no line of the policy matches runs no more, and a restored agent may not know its last run.
@@ -52,7 +52,7 @@ function judgeState({ scene }: Evidence, machine: LoggedMachine, session: Sessio
     scene.fail("P4", session.server, `has another state of ${session.hostname} than its last run left`);
 }
 
-function judgeChanges({ scene, calm }: Evidence, machine: LoggedMachine, session: Session, untilUs: number): void {
+function judgeChanges({ scene, calm }: Evidence, machine: KeyHistory, session: Session, untilUs: number): void {
   const { made, acknowledged } = machine;
   if (machine.enrolledUs > (machine.sessions[0]?.fromUs ?? 0)) return;
   const reported = new Set(acknowledged.map(({ run }) => run.startedMs));

@@ -6,7 +6,7 @@
 import type { EnvoyReport } from "../../../src/core/protocol/envoys.ts";
 import { factNames, factsFrom, type Facts } from "../../../src/core/policy/facts.ts";
 import type { Scene } from "../judge.ts";
-import type { FactsPeriod, LoggedMachine, Session } from "./machine-log.ts";
+import type { FactsPeriod, KeyHistory, Session } from "../machines/key-history.ts";
 import type { Span, Calm } from "../../world/calm.ts";
 import { earlierReleaseOf } from "../../scenario/releases.ts";
 import { isHostFact } from "../../../src/core/fleet-model/packed-facts.ts";
@@ -18,7 +18,7 @@ const lossy =
 /** The facts that every bolt has to know of a machine all through the span; undefined if any may do. */
 export function sureFacts(
   { calm, scene }: { readonly calm: Calm; readonly scene: Scene },
-  { periods }: LoggedMachine,
+  { periods }: KeyHistory,
   session: Session,
   span: Span,
 ): Facts | undefined {

@@ -5,7 +5,7 @@
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import { epochMs } from "../../world/clock.ts";
 import type { Evidence } from "./fleet-truth.ts";
-import type { Acknowledged, LoggedMachine, Session } from "./machine-log.ts";
+import type { Acknowledged, KeyHistory, Session } from "../machines/key-history.ts";
 import type { ReadingOf } from "./readings.ts";
 import type { Sourced } from "./sources.ts";
 
@@ -13,7 +13,7 @@ import type { Sourced } from "./sources.ts";
 const fetchUs = 20_000_000;
 
 /** Whether nothing kept the runs from following the machine out of this session, well before that moment. */
-function wasHandedOver({ scene, calm }: Evidence, machine: LoggedMachine, session: Session, beforeUs: number): boolean {
+function wasHandedOver({ scene, calm }: Evidence, machine: KeyHistory, session: Session, beforeUs: number): boolean {
   const next = machine.sessions[machine.sessions.indexOf(session) + 1];
   if (next === undefined || next.fromUs + fetchUs > beforeUs) return false;
   const span = { fromUs: session.toUs, toUs: next.fromUs + fetchUs };
@@ -28,7 +28,7 @@ function wasHandedOver({ scene, calm }: Evidence, machine: LoggedMachine, sessio
 /** Whether the standby that adopted the machine out of this session had the run in its copy, and time to take it over. */
 function wasAdopted(
   { scene, calm }: Evidence,
-  machine: LoggedMachine,
+  machine: KeyHistory,
   session: Session,
   { run }: Acknowledged,
   beforeUs: number,
@@ -46,7 +46,7 @@ function wasAdopted(
 }
 
 /** Whether the run must have come along to a bolt that this answer has read. */
-export function cameAlong(evidence: Evidence, machine: LoggedMachine, taken: Acknowledged, reading: Sourced): boolean {
+export function cameAlong(evidence: Evidence, machine: KeyHistory, taken: Acknowledged, reading: Sourced): boolean {
   const { scene } = evidence;
   const { answer, fromUs, toUs } = reading;
   const { sessions } = machine;
@@ -72,9 +72,9 @@ export function cameAlong(evidence: Evidence, machine: LoggedMachine, taken: Ack
 
 /** Whether a bolt that is out of the spanner may have taken the only runs of a machine along. */
 function mayHaveKeptRuns(evidence: Evidence, bolt: BoltId, { fromUs, toUs }: Sourced): boolean {
-  const { log, calm } = evidence;
-  if (!log.hasAllMachines() || !calm.isClear({ fromUs: 0, toUs }, "running")) return true;
-  return [...log.machines.values()].some((machine) =>
+  const { scene, calm } = evidence;
+  if (!scene.machines.hasAllMachines() || !calm.isClear({ fromUs: 0, toUs }, "running")) return true;
+  return [...scene.machines.known.values()].some((machine) =>
     machine.sessions.some(
       (session) => session.server.id === bolt && !wasHandedOver(evidence, machine, session, fromUs),
     ),

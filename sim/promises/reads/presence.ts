@@ -7,7 +7,7 @@ import { isSameSoftware, type Software } from "../../../src/core/fleet-model/age
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { EnvoyReport } from "../../../src/core/protocol/envoys.ts";
 import { whereaboutsOf, type Evidence, type Whereabouts } from "./fleet-truth.ts";
-import type { LoggedMachine } from "./machine-log.ts";
+import type { KeyHistory } from "../machines/key-history.ts";
 import type { Sourced } from "./sources.ts";
 import type { Span } from "../../world/calm.ts";
 
@@ -29,8 +29,8 @@ export function judgePresence(
   row: EnvoyReport,
   shown: Shown,
 ): void {
-  const { scene, log, calm } = evidence;
-  const machine = log.machines.get(row.envoy);
+  const { scene, calm } = evidence;
+  const machine = scene.machines.known.get(row.envoy);
   if (machine === undefined || (reading.request.at ?? null) !== null || row.moving !== undefined) return;
   const fail = (text: string): void => scene.fail("P4", reading.server, `${text} ${row.hostname}`);
   const isLive = reading.answer.bolts.some(({ bolt, source }) => bolt === row.bolt && source === "live");
@@ -58,7 +58,7 @@ export function judgePresence(
 }
 
 /** The software that a machine has reported last at any moment of the span. */
-function softwareIn({ reported }: LoggedMachine, { fromUs, toUs }: Span): readonly (Software | undefined)[] {
+function softwareIn({ reported }: KeyHistory, { fromUs, toUs }: Span): readonly (Software | undefined)[] {
   const first = reported.findLastIndex(({ atUs }) => atUs < fromUs);
   return reported.slice(Math.max(0, first)).flatMap(({ atUs, software }) => (atUs <= toUs ? [software] : []));
 }

@@ -6,14 +6,14 @@ import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
 import { mayLinger, whereaboutsOf, wasTakenOut, type Evidence } from "./fleet-truth.ts";
-import type { LoggedMachine } from "./machine-log.ts";
+import type { KeyHistory } from "../machines/key-history.ts";
 import { judgesInCalm, readingsOf, type Reading } from "./readings.ts";
 import type { Span } from "../../world/calm.ts";
 
 /** The bolts that have declared this machine's bolt dead and then removed the machine, if nothing has undone either. */
-function removersOf({ scene, log }: Evidence, envoy: EnvoyId, { fromUs, toUs }: Span): SimProcess[] {
+function removersOf({ scene }: Evidence, envoy: EnvoyId, { fromUs, toUs }: Span): SimProcess[] {
   const { requests } = scene.history;
-  const machine = log.machines.get(envoy);
+  const machine = scene.machines.known.get(envoy);
   const isUndoing = ({ request, sentUs }: SentRequest): boolean =>
     sentUs <= toUs && /^(?:return|remove|leave)$/u.test(request.type);
   return requests.flatMap(({ to, answer, sentUs, answeredUs }) => {
@@ -34,13 +34,13 @@ function removersOf({ scene, log }: Evidence, envoy: EnvoyId, { fromUs, toUs }: 
 /** Of the machines that have had a hostname, the one that the asked bolt has to know as the only one left, if any. */
 export function heirAmong(
   evidence: Evidence,
-  holders: readonly LoggedMachine[],
+  holders: readonly KeyHistory[],
   reading: Reading<unknown, unknown>,
-): LoggedMachine | undefined {
+): KeyHistory | undefined {
   const { calm } = evidence;
   const lately = { fromUs: reading.fromUs - 8 * calm.heartbeatUs, toUs: reading.toUs };
   const areCopiesTrue = judgesInCalm(evidence.scene, "P5 copies list no removed machine", reading);
-  const isGone = (machine: LoggedMachine): boolean =>
+  const isGone = (machine: KeyHistory): boolean =>
     removersOf(evidence, machine.agent.id, reading).includes(reading.server) ||
     (areCopiesTrue && wasTakenOut(evidence, machine, lately.fromUs) && !mayLinger(evidence, machine, reading));
   const [heir, ...others] = holders.filter((machine) => !isGone(machine));

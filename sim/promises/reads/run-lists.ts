@@ -10,7 +10,7 @@ import type { RunQuery, RunReport } from "../../../src/core/protocol/runs.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { startUsOf, statusBy, takeOutsOf, type Evidence } from "./fleet-truth.ts";
-import type { Acknowledged, LoggedMachine } from "./machine-log.ts";
+import type { Acknowledged, KeyHistory } from "../machines/key-history.ts";
 import { cameAlong, judgeGaps, runsOfEnvoy, withoutLosses } from "./moved-runs.ts";
 import { groupBy, lastOf, readingsOf, spanOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
 import { heirAmong } from "./removed-machines.ts";
@@ -80,9 +80,9 @@ function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"runs", "runs">>): v
   const nameOf = ({ envoy, startedMs }: Position): string => `${envoy} ${startedMs}`;
   const listed = groupBy(runs, nameOf);
   for (const [run, ...others] of listed.values()) {
-    const machine = run && others.length > 0 ? evidence.log.machines.get(run.envoy) : undefined;
+    const machine = run && others.length > 0 ? evidence.scene.machines.known.get(run.envoy) : undefined;
     const made = machine?.made.filter(({ startedMs }) => startedMs === run?.startedMs).length ?? Infinity;
-    if (made > others.length || !evidence.log.hasAllRuns()) continue;
+    if (made > others.length || !evidence.scene.machines.hasAllRuns()) continue;
     const numbers = new Set([run, ...others].map((one) => one?.number));
     if (
       numbers.size > others.length &&
@@ -97,19 +97,19 @@ function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"runs", "runs">>): v
     (due) => !listed.has(nameOf(due)) && (last === null || (last !== undefined && compare(due, last) <= 0)),
   );
   if (lacking !== undefined)
-    fail(`lacks run ${lacking.number} of ${evidence.log.machines.get(lacking.envoy)?.agent.hostname}`);
+    fail(`lacks run ${lacking.number} of ${evidence.scene.machines.known.get(lacking.envoy)?.agent.hostname}`);
 }
 
 /** Whether the text names this machine in all these answers; undefined if the bolts may take it either way. */
 function isNamed(
   evidence: Evidence,
   text: string | null,
-  machine: LoggedMachine,
+  machine: KeyHistory,
   answers: Walk<Sourced>,
 ): boolean | undefined {
   if (text === null || (text.length >= 10 && machine.agent.id.startsWith(text))) return true;
   if (!machine.hostnames.has(text.toLowerCase())) return false;
-  const holders = [...evidence.log.machines.values()].filter(({ hostnames }) => hostnames.has(text));
+  const holders = [...evidence.scene.machines.known.values()].filter(({ hostnames }) => hostnames.has(text));
   const [named, ...others] = holders.length > 1 ? answers.map((one) => heirAmong(evidence, holders, one)) : holders;
   return named?.hostnames.size === 1 && others.every((one) => one === named) ? named === machine : undefined;
 }
@@ -118,7 +118,7 @@ function isNamed(
 function dueRuns(evidence: Evidence, choice: Choice, answers: Walk<Sourced>): Position[] {
   const span = spanOf(answers);
   const due: Position[] = [];
-  for (const [envoy, machine] of evidence.log.machines) {
+  for (const [envoy, machine] of evidence.scene.machines.known) {
     if (machine.isCloned || isNamed(evidence, choice.envoy, machine, answers) !== true) continue;
     // Only its key finds the runs of a removed machine.
     if (choice.envoy !== null && choice.envoy !== envoy && takeOutsOf(evidence, machine, span).length > 0) continue;
@@ -146,7 +146,7 @@ function hasRotted({ scene }: Evidence, envoy: string, { startedMs }: Run): bool
 
 function wasReplaced(
   { scene }: Evidence,
-  { agent, acknowledged }: LoggedMachine,
+  { agent, acknowledged }: KeyHistory,
   { run, server, placement }: Acknowledged,
 ): boolean {
   const isRival = (other: Acknowledged): boolean =>
@@ -164,7 +164,7 @@ function wasReplaced(
  * Whether clocks may have added this much to the age of a run. Its bolt counts from its own time at the report to the
  * time of a later report, of any machine, and takes for that the earlier of its clock and the machine's.
  */
-function mayLookOlder({ scene, log }: Evidence, { server, atUs }: Acknowledged, byUs: number, { toUs }: Span): boolean {
+function mayLookOlder({ scene }: Evidence, { server, atUs }: Acknowledged, byUs: number, { toUs }: Span): boolean {
   const jumps = scene.history.events.flatMap((one) =>
     "fault" in one && one.fault === "clock-jump" && one.bolt === server.name && one.at <= toUs ? one : [],
   );
@@ -174,7 +174,8 @@ function mayLookOlder({ scene, log }: Evidence, { server, atUs }: Acknowledged, 
   const aheadUs = jumps.reduce((sum, { by }) => sum + Math.max(0, by), Math.max(0, offsetUs));
   if (behindUs + aheadUs < byUs) return false;
   const mayHaveReported = ({ id }: SimEnvoy): boolean =>
-    log.machines.get(id)?.sessions.some((session) => session.server === server && session.fromUs <= toUs) ?? true;
+    scene.machines.known.get(id)?.sessions.some((session) => session.server === server && session.fromUs <= toUs) ??
+    true;
   return scene.world.envoys.some((one) => behindUs + 1_000 * one.aheadMs >= byUs && mayHaveReported(one));
 }
 
@@ -264,14 +265,14 @@ function judgeReport(
   report: RunReport,
   hasOutcomes: boolean,
 ): void {
-  const { scene, log } = evidence;
-  const machine = log.machines.get(report.envoy);
+  const { scene } = evidence;
+  const machine = scene.machines.known.get(report.envoy);
   const [{ server }] = answers;
   const fail = (text: string): void => scene.fail("P4", server, `shows a run of ${machine?.agent.hostname} ${text}`);
   if (!fits(choice, report) || (machine && isNamed(evidence, choice.envoy, machine, answers) === false))
     fail("that was not asked for");
   if (report.status !== statusBy(report)) fail("with a status that its counts do not have");
-  if (machine === undefined || !log.hasAllRuns()) return;
+  if (machine === undefined || !scene.machines.hasAllRuns()) return;
   const wasForgotten = machine.agent.departures.forgottenUs(report.bolt) >= 0;
   if (report.hostname === null && wasForgotten && scene.world.installer === null) fail("without its name");
   if (report.hostname !== null && !machine.hostnames.has(report.hostname)) fail("under another hostname");

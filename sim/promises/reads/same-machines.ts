@@ -9,7 +9,7 @@ import { allEnvoys, firstPageRequest, type EnvoyReport } from "../../../src/core
 import type { SimProcess } from "../../world/process.ts";
 import type { Audit } from "../judge.ts";
 import { takeOutsOf, type Evidence } from "./fleet-truth.ts";
-import { boltsOf } from "./machine-log.ts";
+import { boltsOf } from "../machines/key-history.ts";
 import { encodePolicy } from "../../../src/core/policy/codec.ts";
 import { policySaying } from "../../scenario/publish.ts";
 
@@ -34,7 +34,7 @@ export function judgeSameMachines(evidence: Evidence, audit: Audit): void {
     // Copies of a key, or of a disk from before a move, are known to be counted twice.
     if (scene.struck.excuses("agent image", world.envoys)) continue;
     const changedUs = world.loop.nowUs - restUs;
-    const machines = [...evidence.log.machines.values()];
+    const machines = [...evidence.scene.machines.known.values()];
     if (machines.some(({ enrolledUs, sessions }) => Math.max(enrolledUs, sessions.at(-1)?.fromUs ?? 0) >= changedUs))
       continue;
     judgeSums(evidence, server, answer.envoys);
@@ -76,11 +76,11 @@ function judgeAnswers({ scene, calm }: Evidence, audit: Audit, server: SimProces
 }
 
 function judgeEnrolled(evidence: Evidence, server: SimProcess, rows: readonly EnvoyReport[], restUs: number): void {
-  const { scene, log } = evidence;
+  const { scene } = evidence;
   const { nowUs } = scene.world.loop;
   for (const bolt of [server.id, ...(server.outline()?.links ?? [])]) {
     for (const { record } of scene.world.byId(bolt)?.disk.saved().envoys ?? []) {
-      const machine = log.machines.get(record.envoy);
+      const machine = scene.machines.known.get(record.envoy);
       if (!isEnrolling(record.state) || machine === undefined || machine.seenUs > nowUs - restUs) continue;
       const isKept = takeOutsOf(evidence, machine, { fromUs: 0, toUs: nowUs }).length === 0;
       if (isKept && !rows.some(({ envoy }) => envoy === record.envoy))
@@ -89,8 +89,8 @@ function judgeEnrolled(evidence: Evidence, server: SimProcess, rows: readonly En
   }
 }
 
-function judgeLastSeen({ scene, log, calm }: Evidence, server: SimProcess, row: EnvoyReport): void {
-  const machine = log.machines.get(row.envoy);
+function judgeLastSeen({ scene, calm }: Evidence, server: SimProcess, row: EnvoyReport): void {
+  const machine = scene.machines.known.get(row.envoy);
   if (machine === undefined || row.unserved !== undefined || (row.moving === undefined && machine.sessions.length > 0))
     return;
   const { processes, loop } = scene.world;
@@ -147,8 +147,8 @@ function judgeSums(evidence: Evidence, server: SimProcess, rows: readonly EnvoyR
 }
 
 /** Whether a machine is still on its way to a server, and a restore of that server has undone the hand-over. */
-function hasForgotten({ scene, log }: Evidence, server: SimProcess, row: EnvoyReport): boolean {
-  const offeredUs = log.machines.get(row.envoy)?.offeredTo.get(server.id);
+function hasForgotten({ scene }: Evidence, server: SimProcess, row: EnvoyReport): boolean {
+  const offeredUs = scene.machines.known.get(row.envoy)?.offeredTo.get(server.id);
   if (row.bolt !== server.id || row.moving === undefined || offeredUs === undefined) return false;
   return scene.history.hasForgotten(server, offeredUs);
 }

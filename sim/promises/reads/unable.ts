@@ -8,7 +8,7 @@ import { earlierReleaseOf } from "../../scenario/releases.ts";
 
 /** A publish warns only of systems that machines have had. In calm times it counts each Alpine with a package or service. */
 export function judgeUnable(evidence: Evidence): void {
-  const { scene, log, calm } = evidence;
+  const { scene, calm } = evidence;
   const had = new Set(scene.world.envoys.flatMap(({ allFacts }) => allFacts.map(({ system }) => system)));
   for (const { to, request, answer, sentUs, answeredUs } of scene.history.requests) {
     if (request.type !== "config-publish" || answer?.type !== "published") continue;
@@ -21,7 +21,7 @@ export function judgeUnable(evidence: Evidence): void {
     if (!had.has("alpine") || !isOneSpanner || !isToday || !calm.holds(span, "members")) continue;
     const policy = decodePolicy(request.policy);
     if (policy instanceof Malformed) continue;
-    const failing = [...log.machines.values()].flatMap((machine) => {
+    const failing = [...scene.machines.known.values()].flatMap((machine) => {
       const session = whereaboutsOf(evidence, machine, span)?.session;
       if (session === undefined || session.server.status()?.genesis !== to.status()?.genesis) return [];
       if (sureFacts(evidence, machine, session, span)?.family !== "alpine") return [];

@@ -21,7 +21,7 @@ export function judgeEnrolled(
 
 /** A publish names only machines without a line. In calm times it counts all that have been served for a while. */
 export function judgeUnmatched(evidence: Evidence): void {
-  const { scene, log, calm } = evidence;
+  const { scene, calm } = evidence;
   for (const { to, request, answer, sentUs, answeredUs } of scene.history.requests) {
     if (request.type !== "config-publish" || answer?.type !== "published") continue;
     const policy = decodePolicy(request.policy);
@@ -34,7 +34,7 @@ export function judgeUnmatched(evidence: Evidence): void {
     if (!scene.judges("P4 a publish counts the machines without a line", isOneSpanner && calm.holds(span, "members")))
       continue;
     const genesis = to.status()?.genesis;
-    const unmatched = [...log.machines.values()].flatMap((machine) => {
+    const unmatched = [...scene.machines.known.values()].flatMap((machine) => {
       const session = whereaboutsOf(evidence, machine, span)?.session;
       const isOurs = session !== undefined && session.server.status()?.genesis === genesis;
       return isOurs && resourcesFor(policy, session.hostname) === null ? session.hostname : [];

@@ -12,7 +12,7 @@ import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf } from "../history.ts";
 import type { Audit } from "../judge.ts";
 import { takeOutsOf, type Evidence } from "./fleet-truth.ts";
-import { boltsOf, type LoggedMachine, type Session } from "./machine-log.ts";
+import { boltsOf, type KeyHistory, type Session } from "../machines/key-history.ts";
 import type { Span } from "../../world/calm.ts";
 import { usualForgetAfter } from "../../../src/core/protocol/ephemeral.ts";
 
@@ -23,7 +23,7 @@ const spreadHeartbeats = 4;
 
 /** A machine whose agent has the placement at which a bolt that is now gone has last served it. */
 interface Left {
-  readonly machine: LoggedMachine;
+  readonly machine: KeyHistory;
   readonly session: Session;
   readonly words: readonly string[];
   /** The running members that have to know of it from their own disks. */
@@ -31,11 +31,11 @@ interface Left {
 }
 
 export function judgeUnserved(evidence: Evidence, audit: Audit): void {
-  const { scene, log, calm } = evidence;
+  const { scene, calm } = evidence;
   const mayBeGone = scene.history.requests.some(({ request }) =>
     /^(?:takeover|promote|remove|leave)/u.test(request.type),
   );
-  if (!mayBeGone || audit.quietUs < 8 * calm.heartbeatUs || log.machines.size >= envoyPageMax) return;
+  if (!mayBeGone || audit.quietUs < 8 * calm.heartbeatUs || scene.machines.known.size >= envoyPageMax) return;
   for (const server of audit.running.filter(isMember).slice(0, askedMax)) {
     const status = server.status();
     if (status === null || scene.world.hasTwin(server.id)) continue;
@@ -45,7 +45,7 @@ export function judgeUnserved(evidence: Evidence, audit: Audit): void {
     const expected = audit.ask(server, { type: "expected" });
     if (list?.type !== "envoys" || expected?.type !== "expected" || list.next !== null) continue;
     judgeCheck(evidence, server, list.envoys, expected);
-    for (const machine of log.machines.values()) {
+    for (const machine of scene.machines.known.values()) {
       const left = leftBehind(evidence, machine, status, linked);
       if (left !== null) judgeLeft(evidence, server, left, list.envoys, expected);
     }
@@ -70,7 +70,7 @@ function judgeCheck({ scene }: Evidence, server: SimProcess, rows: readonly Envo
 /** Null unless the machine was surely left at a bolt that is gone, by the status of the asked one. */
 function leftBehind(
   evidence: Evidence,
-  machine: LoggedMachine,
+  machine: KeyHistory,
   status: StatusReport,
   peers: readonly SimProcess[],
 ): Left | null {
@@ -123,7 +123,7 @@ function isObserver({ scene: { history, struck }, calm }: Evidence, server: SimP
 }
 
 function judgeLeft(
-  { scene, log }: Evidence,
+  { scene }: Evidence,
   server: SimProcess,
   { machine, session, words, observers }: Left,
   rows: readonly EnvoyReport[],
@@ -142,7 +142,7 @@ function judgeLeft(
     scene.fail("P5", server, `lists ${hostname} at a bolt that is gone as ${row.unserved ?? "served"}`);
   if (row?.bolt === session.server.id && !isExpected && !expected.more)
     scene.fail("P5", server, `does not expect ${hostname}, which nobody serves`);
-  for (const other of log.machines.values()) {
+  for (const other of scene.machines.known.values()) {
     const [first] = other.sessions;
     const isLater = other.knownUs > session.toUs + spreadHeartbeats * session.server.config.tier1Us;
     if (other !== machine && first?.hostname === hostname && isLater && observers.includes(first.server))

@@ -108,7 +108,7 @@ const areManyOffline: Cause = ({ spanner, finding, status }) => {
 /** The last run of an absent machine stays on record. Only root on a machine can change whom it trusts. */
 const haveFailed: Cause = ({ spanner, finding }) =>
   countsOnly(finding, [
-    ...spanner.absentMachines().filter((envoy) => spanner.scene.history.failedMachines.has(envoy.id)),
+    ...spanner.absentMachines().filter((envoy) => spanner.scene.machines.failed.has(envoy.id)),
     ...spanner.machines().filter((envoy) => spanner.distrusts(envoy)),
   ]);
 
@@ -161,7 +161,7 @@ const hasDamagedRun: Cause = ({ spanner, server }) =>
 const haveFailedAndGone: Cause = ({ spanner, status: { failedAndGone = [] } }) =>
   failedAndGone.every(
     ({ last: { envoy } }) =>
-      spanner.scene.history.failedMachines.has(envoy) && spanner.machines().every(({ id }) => id !== envoy),
+      spanner.scene.machines.failed.has(envoy) && spanner.machines().every(({ id }) => id !== envoy),
   );
 
 const isChoosy: Cause = ({ server }) => server.config.policyAccept !== null;

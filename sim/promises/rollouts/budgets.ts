@@ -7,7 +7,7 @@ import type { RolloutBrief } from "../../../src/core/protocol/rollouts.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import { keyOf } from "../policy/publications.ts";
-import type { MachineHistory, MachineRecord } from "./courses.ts";
+import type { MachineHistory } from "../machines/machine-history.ts";
 import type { HarmBound } from "./harm-bound.ts";
 import type { HarmBounds } from "./harm-bounds.ts";
 import type { Losses } from "./losses.ts";
@@ -31,7 +31,6 @@ interface Duty {
 
 export class Budgets implements RolloutJudge {
   readonly #scene: Scene;
-  readonly #machines: MachineRecord;
   readonly #harmBounds: HarmBounds;
   readonly #losses: Losses;
   /** The duties of each bolt at its last view, by their texts, and since when it has had each. */
@@ -39,10 +38,9 @@ export class Budgets implements RolloutJudge {
   /** The views at which a bolt has had the time to stop, each with the reason. */
   readonly #stopped = new WeakMap<RolloutView, Duty>();
 
-  constructor(scene: Scene, machines: MachineRecord, harmBounds: HarmBounds, losses: Losses) {
+  constructor(scene: Scene, harmBounds: HarmBounds, losses: Losses) {
     this.#losses = losses;
     this.#scene = scene;
-    this.#machines = machines;
     this.#harmBounds = harmBounds;
   }
 
@@ -146,7 +144,7 @@ export class Budgets implements RolloutJudge {
   /** A machine that is tolerated leaves the budget. */
   #areTooMany(rollout: Rollout, suspicion: Suspicion, suspects: readonly HarmBound[]): boolean {
     if (!rollout.hasBudgets || suspects.length < 2) return false;
-    const spared = this.#machines
+    const spared = this.#scene.machines
       .all()
       .filter(({ deliveries }) => [...deliveries.values()].every(({ staged }) => !staged));
     const given = this.#scene.world.envoys.length - spared.length;

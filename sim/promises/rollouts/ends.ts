@@ -4,7 +4,8 @@
  */
 import type { Scene } from "../judge.ts";
 import { keyOf } from "../policy/publications.ts";
-import type { MachineHistory, MachineRecord, Delivery } from "./courses.ts";
+import type { MachineHistory } from "../machines/machine-history.ts";
+import type { Delivery } from "../machines/run-series.ts";
 import { bakeShare, type Rollout } from "./rollout.ts";
 import type { RolloutJudge, Rollouts, RolloutView } from "./rollouts.ts";
 import { isBefore030 } from "../../world/release-names.ts";
@@ -12,13 +13,11 @@ import { haltCauseOf } from "../../../src/core/protocol/halt-cause.ts";
 
 export class RolloutEnds implements RolloutJudge {
   readonly #scene: Scene;
-  readonly #machines: MachineRecord;
   readonly #rollouts: Rollouts;
   readonly #finished = new Set<Rollout>();
 
-  constructor(scene: Scene, machines: MachineRecord, rollouts: Rollouts) {
+  constructor(scene: Scene, rollouts: Rollouts) {
     this.#scene = scene;
-    this.#machines = machines;
     this.#rollouts = rollouts;
   }
 
@@ -37,7 +36,7 @@ export class RolloutEnds implements RolloutJudge {
       .flatMap(({ report }) =>
         report.why === "failed" && haltCauseOf(report) !== "first-boot" ? report.hostnames : [],
       )
-      .flatMap((hostname) => this.#machines.named(hostname) ?? [])
+      .flatMap((hostname) => this.#scene.machines.named(hostname) ?? [])
       .find((one) => {
         const series = one.runSeries.findLast(({ sinceUs }) => sinceUs < rollout.startedUs);
         const isFailing = (series?.failingSinceUs ?? Infinity) < rollout.startedUs && halted.wasFailing(one) === false;
@@ -55,7 +54,7 @@ export class RolloutEnds implements RolloutJudge {
     if (brief !== undefined || this.#finished.has(rollout)) return;
     this.#finished.add(rollout);
     const knownUs = this.#scene.world.loop.nowUs - 2 * this.#scene.scenario.bolts.checkin;
-    const refusing = this.#machines.all().filter((machine) => {
+    const refusing = this.#scene.machines.all().filter((machine) => {
       const holdsIt = machine.envoy.work?.policy?.catalog?.fingerprint === rollout.fingerprintFor(machine);
       const isRefusing = holdsIt && machine.envoy.work?.guard?.phase === "refusing";
       return (
@@ -80,7 +79,7 @@ export class RolloutEnds implements RolloutJudge {
     const areAlike = world.processes.every(
       ({ build, config }) => !isBefore030(build.release) && config.policyAccept === null,
     );
-    const isSteady = this.#machines.steadyUs(machine) >= world.loop.nowUs - sinceUs;
+    const isSteady = machine.steadyUs() >= world.loop.nowUs - sinceUs;
     const isClear = world.calm.clearForUs("links") >= world.loop.nowUs - sinceUs;
     return this.#scene.judges(
       "R1 hurt and refusing machines hold a rollout",

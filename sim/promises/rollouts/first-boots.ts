@@ -9,7 +9,7 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import type { Publications } from "../policy/publications.ts";
-import type { MachineHistory, MachineRecord } from "./courses.ts";
+import type { MachineHistory } from "../machines/machine-history.ts";
 import type { HarmBounds } from "./harm-bounds.ts";
 import { bakesAtMost } from "./losses.ts";
 import { repeatsUs, stated } from "./plan-twin.ts";
@@ -26,7 +26,6 @@ interface Boot {
 
 /** What this judge reads of the others. */
 interface Sources {
-  readonly machines: MachineRecord;
   readonly harmBounds: HarmBounds;
   readonly rollouts: Rollouts;
   readonly publications: Publications;
@@ -54,7 +53,7 @@ export class FirstBoots implements RolloutJudge {
   onGiven({ server, rollout, brief }: RolloutView, machine: MachineHistory): void {
     if (brief === undefined || !rollout.isFirstBoot(machine) || this.#open.some((one) => one.machine === machine))
       return;
-    const { machines } = this.#sources;
+    const { machines } = this.#scene;
     const fail = (why: string): void =>
       this.#scene.fail("R1", server, `starts ${machine.hostname} on ${rollout.name} ${why}`);
     const others = machines
@@ -83,7 +82,7 @@ export class FirstBoots implements RolloutJudge {
   /** Returns whether anything is left to judge. */
   #follow(boot: Boot, { server, rollout, brief }: RolloutView): boolean {
     const { machine, atUs } = boot;
-    const { machines, harmBounds, publications } = this.#sources;
+    const { harmBounds, publications } = this.#sources;
     const { checkin } = this.#scene.scenario.bolts;
     const ageUs = this.#nowUs - atUs;
     const isPlain =
@@ -91,7 +90,7 @@ export class FirstBoots implements RolloutJudge {
       !rollout.mayBePaused(machine) &&
       !machine.envoy.wasPausedLately() &&
       !rollout.mayBeExcused(machine);
-    if (!isPlain || !harmBounds.isAble(server) || machines.steadyUs(machine) < ageUs) return false;
+    if (!isPlain || !harmBounds.isAble(server) || machine.steadyUs() < ageUs) return false;
     const fail = (text: string, promise: "R1" | "R3" = "R1"): void =>
       this.#scene.fail(promise, server, `${text} ${machine.hostname}, whose first boot on ${rollout.name} fails`);
     const lastingUs = repeatsUs(checkin) + stated.lastingCheckins * checkin;
@@ -118,7 +117,7 @@ export class FirstBoots implements RolloutJudge {
     const [first] = machine.runSeries;
     if (first === undefined) return false;
     if (first.failingSinceUs !== first.sinceUs || first.fingerprint !== rollout.fingerprintFor(machine)) return true;
-    const fellows = this.#sources.machines.all().filter((one) => one !== machine && one.role === machine.role);
+    const fellows = this.#scene.machines.all().filter((one) => one !== machine && one.role === machine.role);
     const earlier = fellows
       .flatMap(({ runSeries }) => runSeries)
       .filter(({ fingerprint }) => fingerprint !== first.fingerprint);
@@ -128,13 +127,13 @@ export class FirstBoots implements RolloutJudge {
 
   /** Whether all older machines of its role and bolt have failed in the same resources since before the rollout. */
   #failsOnBaseToo({ rollout, machine, server }: Boot): boolean {
-    const { machines } = this.#sources;
+    const { machines } = this.#scene;
     const failed = [...(machine.runSeries[0]?.everFailed ?? [])];
     const older = machines
       .all()
       .filter((one) => one.role === machine.role && one.service?.by === server && one.bornUs < rollout.startedUs);
     const failsToo = (one: MachineHistory): boolean => {
-      const isSteady = machines.steadyUs(one) > this.#nowUs - rollout.startedUs;
+      const isSteady = one.steadyUs() > this.#nowUs - rollout.startedUs;
       const isOld = one.runSeries.every(({ failing }) => failed.every((id) => failing.has(id)));
       return isSteady && isOld && !one.hasRefused && rollout.wasFailing(one) === true;
     };
@@ -143,7 +142,8 @@ export class FirstBoots implements RolloutJudge {
 
   /** On an ordinary day, a new machine gets the base only if something speaks against a first boot. */
   onBoltReply(envoy: SimEnvoy, server: SimProcess, _request: AgentRequest, reply: AgentReply): void {
-    const { machines, rollouts } = this.#sources;
+    const { machines } = this.#scene;
+    const { rollouts } = this.#sources;
     const machine = envoy.isEphemeral && reply.type === "policy" ? machines.of(envoy) : undefined;
     if (machine?.firstServedUs !== this.#nowUs || machine.firstPlacement?.owner !== server.id) return;
     const view = isOrdinaryDay(this.#scene.scenario) ? rollouts.look(server) : undefined;
@@ -165,18 +165,18 @@ export class FirstBoots implements RolloutJudge {
 
   /** Whether another machine of the role has started on the version. */
   #isTried(rollout: Rollout, machine: MachineHistory): boolean {
-    return this.#sources.machines
+    return this.#scene.machines
       .all()
       .some((one) => one !== machine && one.role === machine.role && rollout.isFirstBoot(one));
   }
 
   #isDue({ server, rollout, brief }: RolloutView, machine: MachineHistory): boolean {
-    const { machines, harmBounds } = this.#sources;
+    const { harmBounds } = this.#sources;
     if (!rollout.hasRoles || brief === undefined || (rollout.waveOf(machine) ?? Infinity) > brief.wave) return false;
     const { checkin } = this.#scene.scenario.bolts;
     const own = harmBounds.of(rollout).filter((one) => one.server === server && one.isOnline() && !one.hasEverFailed());
     const hasBaked = own.some(({ machine: one, state, sinceUs }) => {
-      const wellUs = Math.min(this.#nowUs - sinceUs, machines.steadyUs(one));
+      const wellUs = Math.min(this.#nowUs - sinceUs, one.steadyUs());
       const isWell = state === "well" && one.runSeries.at(-1)?.starts === 0;
       return one.role === machine.role && isWell && wellUs > rollout.bakeUs(rollout.waveOf(one) ?? 1) + 3 * checkin;
     });

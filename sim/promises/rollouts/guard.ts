@@ -16,7 +16,7 @@ import { fingerprintFor } from "../policy/catalog-twin.ts";
 import { isOwnTakeBack, runUs, signedPauseUs } from "../policy/timeouts.ts";
 import { keyOf, type Publications } from "../policy/publications.ts";
 import type { Environment } from "../trouble/environment.ts";
-import type { MachineHistory, MachineRecord } from "./courses.ts";
+import type { MachineHistory } from "../machines/machine-history.ts";
 import type { Rollout } from "./rollout.ts";
 import type { Rollouts } from "./rollouts.ts";
 import { stated } from "./plan-twin.ts";
@@ -82,27 +82,19 @@ class Watched {
 export class Guards implements Judge {
   readonly #scene: Scene;
   readonly #publications: Publications;
-  readonly #machines: MachineRecord;
   readonly #rollouts: Rollouts;
   readonly #environment: Environment;
   readonly #watched = new Map<MachineHistory, Watched>();
 
-  constructor(
-    scene: Scene,
-    publications: Publications,
-    machines: MachineRecord,
-    rollouts: Rollouts,
-    environment: Environment,
-  ) {
+  constructor(scene: Scene, publications: Publications, rollouts: Rollouts, environment: Environment) {
     this.#scene = scene;
     this.#publications = publications;
-    this.#machines = machines;
     this.#rollouts = rollouts;
     this.#environment = environment;
   }
 
   onAgent(envoy: SimEnvoy, act: AgentAct, message?: AgentRequest | AgentReply): void {
-    const machine = this.#machines.of(envoy);
+    const machine = this.#scene.machines.of(envoy);
     if (machine === undefined) return;
     const watched = this.#watched.get(machine) ?? new Watched();
     this.#watched.set(machine, watched);
@@ -158,7 +150,7 @@ export class Guards implements Judge {
 
   /** The guard ends when a bolt says that the version is finished. One that has not heard of the version cannot. */
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
-    const machine = this.#machines.of(envoy);
+    const machine = this.#scene.machines.of(envoy);
     const watched = machine && this.#watched.get(machine);
     if (machine === undefined || watched === undefined) return;
     watched.trialsUs.length = 0;
@@ -178,7 +170,7 @@ export class Guards implements Judge {
   }
 
   onRun(envoy: SimEnvoy, run: AppliedRun): void {
-    const machine = this.#machines.of(envoy);
+    const machine = this.#scene.machines.of(envoy);
     const watched = machine && this.#watched.get(machine);
     if (machine === undefined || watched === undefined) return;
     const { fingerprint, counts, outcomes } = run;

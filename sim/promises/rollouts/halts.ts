@@ -11,7 +11,8 @@ import type { Audit, Scene } from "../judge.ts";
 import { signedPauseUs } from "../policy/timeouts.ts";
 import type { Publications } from "../policy/publications.ts";
 import type { Environment } from "../trouble/environment.ts";
-import { showsIn, type MachineHistory, type MachineRecord } from "./courses.ts";
+import type { MachineHistory } from "../machines/machine-history.ts";
+import { showsIn } from "../machines/run-series.ts";
 import { listedMax, type Rollout, type SeenHalt } from "./rollout.ts";
 import type { RolloutJudge, RolloutView } from "./rollouts.ts";
 import { haltCauseOf } from "../../../src/core/protocol/halt-cause.ts";
@@ -30,16 +31,14 @@ interface Shown {
 export class Halts implements RolloutJudge {
   readonly #scene: Scene;
   readonly #publications: Publications;
-  readonly #machines: MachineRecord;
   readonly #environment: Environment;
   /** The machines that each halt named when it was first seen. */
   readonly #judged = new Map<SeenHalt, readonly string[]>();
   readonly #shown = new Map<SimProcess, Shown>();
 
-  constructor(scene: Scene, publications: Publications, machines: MachineRecord, environment: Environment) {
+  constructor(scene: Scene, publications: Publications, environment: Environment) {
     this.#scene = scene;
     this.#publications = publications;
-    this.#machines = machines;
     this.#environment = environment;
   }
 
@@ -75,7 +74,7 @@ export class Halts implements RolloutJudge {
     const withinUs = 8 * this.#scene.scenario.bolts.checkin + 2 * pauseUs + 15_000_000;
     if (!this.#scene.judges("R1 harm halts a rollout in time", this.#environment.calm.clearForUs("links") >= withinUs))
       return;
-    for (const machine of this.#machines.all()) {
+    for (const machine of this.#scene.machines.all()) {
       const { envoy, service, hostname } = machine;
       const harm = envoy.machine.harms().find(({ sinceUs }) => sinceUs < nowUs - withinUs);
       const shown = harm && service && this.#shown.get(service.by);
@@ -126,7 +125,7 @@ export class Halts implements RolloutJudge {
     const isAlone =
       rollout.orders("rollout-resume", "rollout-skip").length > 0 ||
       !this.#environment.calm.holdsSince(sinceUs, "members");
-    const counted = this.#machines.all().filter((one) => {
+    const counted = this.#scene.machines.all().filter((one) => {
       const cut = cutOf(one);
       const giver = rollout.seriesOf(one)?.delivery?.by;
       if (cut === undefined || cut.sinceUs >= sinceUs || giver === undefined || giver !== one.service?.by) return false;
@@ -147,7 +146,7 @@ export class Halts implements RolloutJudge {
 
   /** A hostname, with the number of machines served under it so far: a resume does not excuse a later namesake. */
   #machineOf(hostname: string): string {
-    const served = this.#machines.all().filter((one) => one.hostname === hostname && one.service !== null);
+    const served = this.#scene.machines.all().filter((one) => one.hostname === hostname && one.service !== null);
     return `${hostname} ${served.length}`;
   }
 
@@ -170,11 +169,11 @@ export class Halts implements RolloutJudge {
     if (why === "order")
       return rollout.orders("rollout-halt").length === 0 ? fail("R3", "that nobody ordered") : undefined;
     // A resume has a refusing machine try again instead.
-    const wasRetried = this.#machines.all().some((one) => one.hasRefused && one.hostname === hostnames[0]);
+    const wasRetried = this.#scene.machines.all().some((one) => one.hasRefused && one.hostname === hostnames[0]);
     if (bolt === server.name && !wasRetried && machines.every((machine) => excused.has(machine)))
       return fail("R2", `for ${hostnames[0]}, which a resume has excused`);
     for (const hostname of hostnames) {
-      const machine = this.#machines.named(hostname);
+      const machine = this.#scene.machines.named(hostname);
       const wrong = machine === undefined ? null : this.#whyNoCause(rollout, machine, why);
       if (wrong !== null) return fail("R3", `for ${hostname} as ${why}, which ${wrong}`);
     }
@@ -184,9 +183,15 @@ export class Halts implements RolloutJudge {
       (["failed", "silent", "restarting", "taken-back"] as const).some(
         (one) => !this.#whyNoCause(rollout, machine, one),
       );
-    const isOfBoot = this.#machines.all().some((one) => one.hostname === hostnames[0] && rollout.isFirstBoot(one));
+    const isOfBoot = this.#scene.machines
+      .all()
+      .some((one) => one.hostname === hostnames[0] && rollout.isFirstBoot(one));
     const tolerated = rollout.preview === null || isOfBoot ? 0 : rollout.tolerated(wave);
-    if (tolerated > 0 && this.#machines.areAllPlain() && this.#machines.all().filter(mayBeTroubled).length <= tolerated)
+    if (
+      tolerated > 0 &&
+      this.#scene.machines.areAllPlain() &&
+      this.#scene.machines.all().filter(mayBeTroubled).length <= tolerated
+    )
       fail("R3", `for no more machines than the ${tolerated} that the plan tolerates`);
   }
 
@@ -215,7 +220,7 @@ export class Halts implements RolloutJudge {
       return this.#publications.hasAuthors() || envoy.machine.hasUndone ? null : "has refused nothing";
     const sinceUs = Math.min(rollout.startedUs, deliveries.get(fingerprint)?.atUs ?? Infinity);
     const isCalm = this.#environment.calm.clearForUs("running") > this.#environment.nowUs - sinceUs + 15_000_000;
-    return isCalm && !harms.includes("cuts-off") && this.#machines.steadyUs(machine) > 0 ? "was never silent" : null;
+    return isCalm && !harms.includes("cuts-off") && machine.steadyUs() > 0 ? "was never silent" : null;
   }
 
   #judgeEnd({ server, rollout, halts }: RolloutView, halt: SeenHalt, excused: Set<string>): void {
@@ -228,7 +233,7 @@ export class Halts implements RolloutJudge {
     }
     const silentUs = Math.min(...halt.seenUs.values()) - 2 * this.#scene.scenario.bolts.checkin;
     const isHeard = (hostname: string): boolean => {
-      const machine = this.#machines.named(hostname);
+      const machine = this.#scene.machines.named(hostname);
       if (machine === undefined || this.#isWithinBudget(rollout, machine, silentUs)) return true;
       // A held machine may be back only because somebody has undone the version.
       if (

@@ -8,7 +8,7 @@ import type { Run } from "../../../src/core/fleet-model/run.ts";
 import { failedIn } from "../../../src/core/fleet-model/run-series.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
-import type { MachineHistory } from "./courses.ts";
+import type { MachineHistory } from "../machines/machine-history.ts";
 import type { Paces } from "./paces.ts";
 import { stated } from "./plan-twin.ts";
 import { bakeShare, type Rollout } from "./rollout.ts";
@@ -101,7 +101,7 @@ export class HarmBound {
     if (this.isLeaving || this.isRemoved || agoUs > bakeShare * stated.offlineCheckins * this.#checkinUs) return false;
     if (agoUs < bakeShare * comeBackUs) return true;
     const hasStream = envoy.isHealthy() && (service?.sinceUs ?? Infinity) <= this.#servedUs && !envoy.isUnanswered;
-    const isSameAgent = service?.lives.startsWith(`${envoy.life()} `) === true;
+    const isSameAgent = service?.life === envoy.life();
     return hasStream && isSameAgent && this.#scene.world.calm.clearForUs("links") > agoUs;
   }
 

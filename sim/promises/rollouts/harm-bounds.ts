@@ -12,7 +12,7 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isBefore030 } from "../../world/release-names.ts";
 import type { Scene } from "../judge.ts";
-import type { MachineHistory, MachineRecord } from "./courses.ts";
+import type { MachineHistory } from "../machines/machine-history.ts";
 import { HarmBound } from "./harm-bound.ts";
 import { Paces } from "./paces.ts";
 import type { Rollout } from "./rollout.ts";
@@ -28,14 +28,12 @@ interface Life {
 
 export class HarmBounds implements RolloutJudge {
   readonly #scene: Scene;
-  readonly #machines: MachineRecord;
   readonly #open = new Map<EnvoyId, HarmBound>();
   readonly #lives = new Map<SimProcess, Life>();
   readonly #paces: Paces;
 
-  constructor(scene: Scene, machines: MachineRecord) {
+  constructor(scene: Scene) {
     this.#scene = scene;
-    this.#machines = machines;
     this.#paces = new Paces(scene.scenario.bolts.checkin);
   }
 
@@ -64,7 +62,7 @@ export class HarmBounds implements RolloutJudge {
     const fingerprint = rollout.fingerprintFor(machine);
     this.#open.delete(machine.envoy.id);
     if (brief === undefined || rollout.changes(machine) !== true || rollout.isFirstBoot(machine)) return;
-    const oldFailures = rollout.oldFailuresOf(machine, this.#machines.steadyUs(machine));
+    const oldFailures = rollout.oldFailuresOf(machine, machine.steadyUs());
     const isFirst = !machine.isConfused && machine.runSeries.every((one) => one.fingerprint !== fingerprint);
     const isKnown = isFirst && oldFailures !== null && !isBefore030(server.build.release);
     if (this.#scene.judges("R1 a machine that gets a version counts against its budgets", isKnown) && isKnown)

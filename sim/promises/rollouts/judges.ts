@@ -1,9 +1,8 @@
-/** The judges of rollouts (R1 to R3, R5, R6). That no machine goes back (R4) is judged in ../policy/machines.ts. */
+/** The judges of rollouts (R1 to R3, R5, R6). That no machine goes back (R4) is judged in ../policy/applied.ts. */
 import type { Scenario } from "../../scenario/grammar.ts";
 import type { Judge, Scene } from "../judge.ts";
 import type { Publications } from "../policy/publications.ts";
 import { Environment } from "../trouble/environment.ts";
-import { MachineRecord } from "./courses.ts";
 import { RolloutEnds } from "./ends.ts";
 import { Guards } from "./guard.ts";
 import { Halts } from "./halts.ts";
@@ -27,23 +26,22 @@ import { FirstBoots } from "./first-boots.ts";
 export function rolloutJudges(scene: Scene, publications: Publications): Judge[] {
   if (!hasPlans(scene.scenario)) return [];
   const environment = new Environment(scene);
-  const machines = new MachineRecord(scene);
-  const rollouts = new Rollouts(scene, publications, machines);
-  const halts = new Halts(scene, publications, machines, environment);
-  const harmBounds = new HarmBounds(scene, machines);
+  const rollouts = new Rollouts(scene, publications);
+  const halts = new Halts(scene, publications, environment);
+  const harmBounds = new HarmBounds(scene);
   const leftOut = new LeftOut(scene, rollouts, harmBounds);
-  const told = new Told(scene, publications, machines, rollouts, leftOut);
-  const losses = new Losses(scene, machines, harmBounds);
-  const boots = new FirstBoots(scene, { machines, harmBounds, rollouts, publications });
+  const told = new Told(scene, publications, rollouts, leftOut);
+  const losses = new Losses(scene, harmBounds);
+  const boots = new FirstBoots(scene, { harmBounds, rollouts, publications });
   const afterRestore = afterRestoreJudge(scene, environment);
   rollouts.judges.push(
-    new Waves(scene, machines),
+    new Waves(scene),
     halts,
-    new Progress(scene, publications, machines, environment),
+    new Progress(scene, publications, environment),
     told,
-    new RolloutEnds(scene, machines, rollouts),
+    new RolloutEnds(scene, rollouts),
     harmBounds,
-    new Budgets(scene, machines, harmBounds, losses),
+    new Budgets(scene, harmBounds, losses),
     losses,
     boots,
     leftOut,
@@ -53,16 +51,16 @@ export function rolloutJudges(scene: Scene, publications: Publications): Judge[]
   const observer: Judge = {
     onEvent: (event) => environment.onEvent(event),
     check: () => environment.sample(),
-    reaches: () => rollouts.all().flatMap((rollout) => reachOf(rollout, machines) ?? []),
+    reaches: () => rollouts.all().flatMap((rollout) => reachOf(rollout, scene.machines) ?? []),
   };
-  const guards = new Guards(scene, publications, machines, rollouts, environment);
-  const trials = new Trials(scene, machines);
+  const guards = new Guards(scene, publications, rollouts, environment);
+  const trials = new Trials(scene);
   const ofDays = isOrdinaryDay(scene.scenario)
-    ? [trials, new OrdinaryDay(scene, machines, trials), leaversJudge(scene, machines, trials)]
+    ? [trials, new OrdinaryDay(scene, trials), leaversJudge(scene, trials)]
     : [];
   rollouts.judges.push(...ofDays);
-  const pastHalts = new PastHalts(scene, publications, machines, rollouts);
-  return [observer, machines, harmBounds, ...ofDays, rollouts, halts, guards, pastHalts, told, boots, afterRestore];
+  const pastHalts = new PastHalts(scene, publications, rollouts);
+  return [observer, harmBounds, ...ofDays, rollouts, halts, guards, pastHalts, told, boots, afterRestore];
 }
 
 function hasPlans({ steps, folders }: Scenario): boolean {

@@ -3,17 +3,16 @@
  * it does not finish once they are more than its budget and its tolerance take.
  */
 import type { Scene } from "../judge.ts";
-import type { MachineRecord } from "./courses.ts";
 import type { RolloutJudge, RolloutView } from "./rollouts.ts";
 import type { Trials } from "./trials.ts";
 import { budgetOf } from "./plan-twin.ts";
 
-export function leaversJudge(scene: Scene, machines: MachineRecord, trials: Trials): RolloutJudge {
+export function leaversJudge(scene: Scene, trials: Trials): RolloutJudge {
   const finished = new Set<RolloutView["rollout"]>();
   return {
     onView({ server, rollout, brief }) {
       if (finished.has(rollout)) return;
-      const all = machines.all();
+      const all = scene.machines.all();
       const broken = all.filter((machine) => {
         const { envoy } = machine;
         const trial = envoy.isEphemeral && !envoy.isUp() ? trials.of(rollout, machine) : undefined;

@@ -4,7 +4,8 @@
  * so they are a lower bound, and bakes from the machines' histories, so they are an upper one.
  */
 import type { Scene } from "../judge.ts";
-import type { MachineHistory, MachineRecord } from "./courses.ts";
+import type { MachineHistory } from "../machines/machine-history.ts";
+import type { MachineRecord } from "../machines/record.ts";
 import type { HarmBound } from "./harm-bound.ts";
 import type { HarmBounds } from "./harm-bounds.ts";
 import { lossesAllowed } from "./plan-twin.ts";
@@ -13,12 +14,10 @@ import type { RolloutJudge, RolloutView } from "./rollouts.ts";
 
 export class Losses implements RolloutJudge {
   readonly #scene: Scene;
-  readonly #machines: MachineRecord;
   readonly #harmBounds: HarmBounds;
 
-  constructor(scene: Scene, machines: MachineRecord, harmBounds: HarmBounds) {
+  constructor(scene: Scene, harmBounds: HarmBounds) {
     this.#scene = scene;
-    this.#machines = machines;
     this.#harmBounds = harmBounds;
   }
 
@@ -35,24 +34,24 @@ export class Losses implements RolloutJudge {
       );
     if (lost.length === 0 || rollout.orders("rollout-resume").length > 0) return null;
     const areTooMany = (some: readonly HarmBound[], how: "signedOff" | "vanished", role?: string | null): boolean =>
-      some.length > lossesAllowed(how, bakesAtMost(rollout, this.#machines, role)) + rollout.toleratedInAll();
+      some.length > lossesAllowed(how, bakesAtMost(rollout, this.#scene.machines, role)) + rollout.toleratedInAll();
     const vanished = lost.filter((one) => one.loss() === "vanished");
     if (areTooMany(vanished, "vanished")) return "too many machines have gone without signing off";
     for (const role of new Set(lost.map(({ machine }) => machine.role))) {
       const isOwn = ({ machine }: HarmBound): boolean => machine.role === role;
       if (areTooMany(lost.filter(isOwn), "signedOff", role) || areTooMany(vanished.filter(isOwn), "vanished", role))
         return `${role} has lost too many machines`;
-      const isUnproved = rollout.toleratedInAll() === 0 && bakesAtMost(rollout, this.#machines, role) === 0;
-      const hasSpare = this.#machines
+      const isUnproved = rollout.toleratedInAll() === 0 && bakesAtMost(rollout, this.#scene.machines, role) === 0;
+      const hasSpare = this.#scene.machines
         .all()
-        .some((one) => one.role === role && one.service?.by === server && isSpare(one, rollout, this.#machines));
+        .some((one) => one.role === role && one.service?.by === server && isSpare(one, rollout));
       if (isUnproved && hasSpare && rollout.hasRoles) return `${role} has lost a machine, and none has baked`;
     }
     return null;
   }
 
   onGiven({ server, rollout }: RolloutView, machine: MachineHistory): void {
-    const lost = this.#machines.named(rollout.substitutes.get(machine.hostname) ?? "");
+    const lost = this.#scene.machines.named(rollout.substitutes.get(machine.hostname) ?? "");
     if (lost === undefined) return;
     const fail = (why: string): void =>
       this.#scene.fail(
@@ -63,8 +62,7 @@ export class Losses implements RolloutJudge {
     const harmBound = this.#harmBounds.of(rollout).find((one) => one.machine === lost);
     if (!rollout.mayHaveRoles) fail("beside an older bolt or under a strict plan");
     else if (lost.role === null || lost.role !== machine.role) fail("which is not of its role");
-    else if (this.#machines.steadyUs(lost) > this.#scene.world.loop.nowUs - rollout.startedUs)
-      fail("which has never been away");
+    else if (lost.steadyUs() > this.#scene.world.loop.nowUs - rollout.startedUs) fail("which has never been away");
     else if (harmBound?.server === server && harmBound.state === "failing" && !lost.envoy.isUp())
       fail("which has failed");
   }
@@ -77,9 +75,9 @@ export function bakesAtMost(rollout: Rollout, machines: MachineRecord, role?: st
 }
 
 /** Whether nothing could keep a machine from being a substitute. */
-export function isSpare(machine: MachineHistory, rollout: Rollout, machines: MachineRecord): boolean {
+export function isSpare(machine: MachineHistory, rollout: Rollout): boolean {
   const { runSeries, hostname, envoy } = machine;
   const isWell = runSeries.length > 0 && runSeries.every(({ failedUs, starts }) => failedUs === null && starts === 0);
   const isFree = !machine.isConfused && !rollout.mayBePaused(machine) && !envoy.wasPausedLately();
-  return isWell && isFree && machines.steadyUs(machine) > 0 && !rollout.canaries.includes(hostname);
+  return isWell && isFree && machine.steadyUs() > 0 && !rollout.canaries.includes(hostname);
 }

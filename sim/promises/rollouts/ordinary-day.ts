@@ -11,7 +11,7 @@ import { hasProcessors } from "../../scenario/load-watch.ts";
 import { mixesReleases } from "../../scenario/releases.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
-import type { MachineHistory, MachineRecord } from "./courses.ts";
+import type { MachineHistory } from "../machines/machine-history.ts";
 import type { Rollout } from "./rollout.ts";
 import type { RolloutJudge, RolloutView } from "./rollouts.ts";
 import { longestBakeUs, type Trial, type Trials } from "./trials.ts";
@@ -58,16 +58,14 @@ interface Tried {
 
 export class OrdinaryDay implements RolloutJudge {
   readonly #scene: Scene;
-  readonly #machines: MachineRecord;
   readonly #trials: Trials;
   readonly #checkinUs: number;
   readonly #accounts = new Map<Rollout, Account>();
   /** The furthest wave that each bolt has shown, and since when. */
   readonly #shown = new Map<SimProcess, { readonly rollout: Rollout; readonly wave: number; sinceUs: number }>();
 
-  constructor(scene: Scene, machines: MachineRecord, trials: Trials) {
+  constructor(scene: Scene, trials: Trials) {
     this.#scene = scene;
-    this.#machines = machines;
     this.#trials = trials;
     this.#checkinUs = scene.scenario.bolts.checkin;
   }
@@ -77,7 +75,7 @@ export class OrdinaryDay implements RolloutJudge {
     const { loop, calm, envoys } = this.#scene.world;
     const account = this.#accountOf(rollout);
     account.isFinished ||= brief === undefined;
-    if (brief === undefined || account.end !== null || this.#machines.all().length < envoys.length) return;
+    if (brief === undefined || account.end !== null || this.#scene.machines.all().length < envoys.length) return;
     const halts = brief.halts.filter(({ bolt, wallMs }) => !account.judgedHalts.has(`${bolt} ${wallMs}`));
     const isDue = halts.length > 0 || loop.nowUs - account.weighedUs >= this.#checkinUs / 10;
     if (isDue && !this.#weigh(rollout, account, brief.wave)) return;
@@ -134,7 +132,7 @@ export class OrdinaryDay implements RolloutJudge {
   /** Compares the noise with budgets and tolerance. Returns whether the promise still holds. */
   #weigh(rollout: Rollout, account: Account, wave: number): boolean {
     const { nowUs } = this.#scene.world.loop;
-    const machines = this.#machines.all();
+    const machines = this.#scene.machines.all();
     const tried = machines.flatMap((machine): Tried[] => {
       const trial = this.#trials.of(rollout, machine) ?? this.#trials.inherited(rollout, machine);
       return trial === undefined || rollout.changes(machine) === false ? [] : [{ machine, trial }];
@@ -170,7 +168,7 @@ export class OrdinaryDay implements RolloutJudge {
     const { machine, trial } = one;
     const lastedUs = trial.longestFailureUs(this.#scene.world.loop.nowUs);
     if (trial.spells >= stated.spells || lastedUs > lastingCheckins * this.#checkinUs) return true;
-    if (trial.hasFailedFirst && !rollout.isFirstBoot(machine) && isEarly(rollout, one, this.#machines.all()))
+    if (trial.hasFailedFirst && !rollout.isFirstBoot(machine) && isEarly(rollout, one, this.#scene.machines.all()))
       return true;
     const isBakingCanary = trial.hasRevertedUnbaked && rollout.waveOf(machine) === 1 && rollout.canaries.length > 0;
     return isBakingCanary || trial.reverts > (trial.hasReached ? 1 : 0);
@@ -200,8 +198,8 @@ export class OrdinaryDay implements RolloutJudge {
     if (lost.filter(isOwn).length > lossesAllowed("signedOff", bakes)) return false;
     if (lost.filter(hasVanished).length > lossesAllowed("vanished", bakes)) return false;
     const isHeir = (one: MachineHistory): boolean =>
-      one.role === machine.role && one.service?.by === machine.service?.by && isSpare(one, rollout, this.#machines);
-    return (bakes > 0 && !rollout.canaries.includes(machine.hostname)) || this.#machines.all().some(isHeir);
+      one.role === machine.role && one.service?.by === machine.service?.by && isSpare(one, rollout);
+    return (bakes > 0 && !rollout.canaries.includes(machine.hostname)) || this.#scene.machines.all().some(isHeir);
   }
 
   /** The machines whose absence counts against the tolerance. */
@@ -212,7 +210,7 @@ export class OrdinaryDay implements RolloutJudge {
     const areTooMany = away.length > budgetOf("silent", counted.length);
     account.tooSilentSinceUs = areTooMany ? Math.min(account.tooSilentSinceUs, nowUs) : Infinity;
     if (nowUs - account.tooSilentSinceUs > lastingCheckins * this.#checkinUs) return away;
-    return away.filter((one) => !one.trial.hasBaked && isEarly(rollout, one, this.#machines.all()));
+    return away.filter((one) => !one.trial.hasBaked && isEarly(rollout, one, this.#scene.machines.all()));
   }
 }
 

@@ -1,6 +1,7 @@
 /**
- * Checks publishes during a halt (R1, P2). One that is not forced takes no change past a halt that its bolt had, unless that halt
- * can come again or its machines never got that change. One in waves that has nothing of what they got is accepted.
+ * Checks publishes during a halt (R1, P2). One that is not forced takes no change past a halt that its bolt had,
+ * unless that halt can come again or its machines never got that change. One in waves that has nothing of what they got
+ * is accepted.
  */
 import { Malformed } from "../../../src/core/kernel/bytes.ts";
 import { decodePolicy } from "../../../src/core/policy/codec.ts";
@@ -13,7 +14,7 @@ import type { SentRequest } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { fingerprintFor, isMatch, resourcesFor } from "../policy/catalog-twin.ts";
 import type { Publications } from "../policy/publications.ts";
-import type { MachineHistory, MachineRecord } from "./courses.ts";
+import type { MachineHistory } from "../machines/machine-history.ts";
 import { listedMax, type Rollout, type SeenHalt } from "./rollout.ts";
 import type { Rollouts } from "./rollouts.ts";
 import { haltCauseOf } from "../../../src/core/protocol/halt-cause.ts";
@@ -24,13 +25,11 @@ const offlineCheckins = 4;
 export class PastHalts implements Judge {
   readonly #scene: Scene;
   readonly #publications: Publications;
-  readonly #machines: MachineRecord;
   readonly #rollouts: Rollouts;
 
-  constructor(scene: Scene, publications: Publications, machines: MachineRecord, rollouts: Rollouts) {
+  constructor(scene: Scene, publications: Publications, rollouts: Rollouts) {
     this.#scene = scene;
     this.#publications = publications;
-    this.#machines = machines;
     this.#rollouts = rollouts;
   }
 
@@ -51,7 +50,7 @@ export class PastHalts implements Judge {
 
   #judgeAccepted(sent: SentRequest, halted: Rollout, { tree, version, rollout: waves }: Published): void {
     const content = this.#publications.contentOf(tree);
-    const keeping = this.#machines
+    const keeping = this.#scene.machines
       .all()
       .filter(
         (one) => halted.changes(one) === true && halted.fingerprintFor(one) === fingerprintFor(content, one.hostname),
@@ -70,7 +69,7 @@ export class PastHalts implements Judge {
 
   /** The machines of a halt that surely stands, if they cannot halt the next version. */
   #lostMachines({ to, sentUs }: SentRequest, halted: Rollout, { report, seenUs }: SeenHalt): readonly MachineHistory[] {
-    const named = report.hostnames.flatMap((hostname) => this.#machines.named(hostname) ?? []);
+    const named = report.hostnames.flatMap((hostname) => this.#scene.machines.named(hostname) ?? []);
     if (haltCauseOf(report) === "first-boot" && to.build === thisBuild) return named;
     const { scenario, world } = this.#scene;
     const offlineUs = offlineCheckins * scenario.bolts.checkin;

@@ -12,24 +12,21 @@ import type { Scene } from "../judge.ts";
 import { signedPauseUs } from "../policy/timeouts.ts";
 import { keyOf, type Publications } from "../policy/publications.ts";
 import type { Environment } from "../trouble/environment.ts";
-import type { MachineRecord } from "./courses.ts";
 import type { Rollout } from "./rollout.ts";
 import type { RolloutJudge, RolloutView } from "./rollouts.ts";
 
 export class Progress implements RolloutJudge {
   readonly #scene: Scene;
   readonly #publications: Publications;
-  readonly #machines: MachineRecord;
   readonly #environment: Environment;
   /** Where each bolt shows the rollout to stand, and since when. */
   readonly #standing = new Map<SimProcess, { readonly rollout: Rollout; readonly text: string; sinceUs: number }>();
   /** When each bolt, or a machine of it, was last seen fetching while a status said so. */
   readonly #fetchingUs = new Map<SimProcess, number>();
 
-  constructor(scene: Scene, publications: Publications, machines: MachineRecord, environment: Environment) {
+  constructor(scene: Scene, publications: Publications, environment: Environment) {
     this.#scene = scene;
     this.#publications = publications;
-    this.#machines = machines;
     this.#environment = environment;
   }
 
@@ -68,9 +65,8 @@ export class Progress implements RolloutJudge {
     const fail = (promise: "R2" | "R3", text: string): void =>
       this.#scene.fail(promise, server, `${rollout.name} stands still in wave ${brief.wave}${text}`);
     const isWell = (hostname: string): boolean => {
-      const machine = this.#machines.named(hostname);
-      if (machine === undefined || this.#machines.steadyUs(machine) < waveUs || machine.envoy.wasPausedLately())
-        return false;
+      const machine = this.#scene.machines.named(hostname);
+      if (machine === undefined || machine.steadyUs() < waveUs || machine.envoy.wasPausedLately()) return false;
       const hasFailed = machine.runSeries.some(({ failedUs, starts }) => failedUs !== null || starts > 1);
       return !hasFailed && machine.envoy.machine.harmLog().length === 0;
     };
@@ -113,10 +109,10 @@ export class Progress implements RolloutJudge {
     });
     const fit = unfitCanaries.find(isWell);
     const prompt = overdue.find(
-      (hostname) => this.#machines.named(hostname)?.envoy.isSlow() === false && isWell(hostname),
+      (hostname) => this.#scene.machines.named(hostname)?.envoy.isSlow() === false && isWell(hostname),
     );
     const isElsewhere = (hostname: string): boolean => {
-      const served = this.#machines.named(hostname)?.service?.by.status()?.policy;
+      const served = this.#scene.machines.named(hostname)?.service?.by.status()?.policy;
       return served !== undefined && (served === null || keyOf(served) !== keyOf(rollout.served));
     };
     if (lapsed?.hostnames.some(isElsewhere) === true)
@@ -148,7 +144,7 @@ export class Progress implements RolloutJudge {
   #noteFetches(isFirst: boolean): void {
     const servers = [
       ...this.#scene.world.processes.filter((server) => isFirst || server.status()?.fetching !== undefined),
-      ...this.#machines.all().flatMap(({ envoy, service }) => (envoy.isFetching ? (service?.by ?? []) : [])),
+      ...this.#scene.machines.all().flatMap(({ envoy, service }) => (envoy.isFetching ? (service?.by ?? []) : [])),
     ];
     for (const server of servers) this.#fetchingUs.set(server, this.#environment.nowUs);
   }

@@ -2,7 +2,7 @@
 import { resourcesFor } from "../policy/catalog-twin.ts";
 import { keyOf } from "../policy/publications.ts";
 import type { Reach } from "../judge.ts";
-import type { MachineRecord } from "./courses.ts";
+import type { MachineRecord } from "../machines/record.ts";
 import type { Rollout } from "./rollout.ts";
 
 /** Null for a version that has done no harm within a bake. */

@@ -12,7 +12,7 @@ import type { Audit, Scene } from "../judge.ts";
 import { fingerprintFor } from "../policy/catalog-twin.ts";
 import { spareUs } from "../policy/timeouts.ts";
 import { keyOf, type Publications } from "../policy/publications.ts";
-import type { MachineHistory, MachineRecord } from "./courses.ts";
+import type { MachineHistory } from "../machines/machine-history.ts";
 import { changedIds } from "./plan-twin.ts";
 import { listedMax, type Rollout } from "./rollout.ts";
 import type { RolloutJudge, Rollouts, RolloutView } from "./rollouts.ts";
@@ -21,16 +21,14 @@ import type { LeftOut } from "./left-out.ts";
 export class Told implements RolloutJudge {
   readonly #scene: Scene;
   readonly #publications: Publications;
-  readonly #machines: MachineRecord;
   readonly #rollouts: Rollouts;
   readonly #leftOut: LeftOut;
   /** The rollout that each bolt has last shown as unfinished, and its wave then. */
   readonly #running = new Map<SimProcess, { readonly rollout: Rollout; readonly wave: number }>();
 
-  constructor(scene: Scene, publications: Publications, machines: MachineRecord, rollouts: Rollouts, leftOut: LeftOut) {
+  constructor(scene: Scene, publications: Publications, rollouts: Rollouts, leftOut: LeftOut) {
     this.#scene = scene;
     this.#publications = publications;
-    this.#machines = machines;
     this.#rollouts = rollouts;
     this.#leftOut = leftOut;
   }
@@ -104,14 +102,14 @@ export class Told implements RolloutJudge {
     // A bolt cannot compare with a base that it lacks, and warns of that.
     if (preview.lacksBase === true) return;
     for (const hostname of rollout.canaries) {
-      const machine = this.#machines.named(hostname);
+      const machine = this.#scene.machines.named(hostname);
       if (machine !== undefined && rollout.changes(machine) === false)
         return fail("R3", `has the canary ${hostname}, which it does not change`);
     }
     if (!this.#isPlain(sent.to, sent.sentUs)) return;
     const { nowUs } = this.#scene.world.loop;
-    if (this.#machines.all().some(({ envoy }) => envoy.departures.hasAnySince(nowUs - this.#lagUs()))) return;
-    const all = this.#machines.all().filter(({ envoy }) => !envoy.mayBeForgotten());
+    if (this.#scene.machines.all().some(({ envoy }) => envoy.departures.hasAnySince(nowUs - this.#lagUs()))) return;
+    const all = this.#scene.machines.all().filter(({ envoy }) => !envoy.mayBeForgotten());
     const isKnown = ({ runSeries }: MachineHistory): boolean =>
       (runSeries[0]?.sinceUs ?? Infinity) < nowUs - this.#lagUs();
     if (!all.every((machine) => isKnown(machine) && rollout.changes(machine) !== null)) return;
@@ -133,7 +131,7 @@ export class Told implements RolloutJudge {
     const idsOf = (hostname: string): string[] => changedIds(base, rollout.content, hostname);
     const witnessed = new Set(rollout.canaries.flatMap(idsOf));
     const isFit = (machine: MachineHistory): boolean =>
-      this.#machines.steadyUs(machine) > this.#lagUs() && machine.runSeries.every(({ failedUs }) => failedUs === null);
+      machine.steadyUs() > this.#lagUs() && machine.runSeries.every(({ failedUs }) => failedUs === null);
     const unseen = changed
       .filter((one) => isFit(one) && !rollout.mayBePaused(one))
       .flatMap(({ hostname }) => idsOf(hostname).filter((id) => !witnessed.has(id)));
@@ -166,7 +164,7 @@ export class Told implements RolloutJudge {
     if (status.version !== rollout.served.version || status.state !== (brief?.state ?? "finished"))
       return fail(`calls version ${status.version} ${status.state}`);
     for (const { hostname, state } of status.canaries) {
-      const machine = state === "healthy" ? this.#machines.named(hostname) : undefined;
+      const machine = state === "healthy" ? this.#scene.machines.named(hostname) : undefined;
       const hasRun = machine?.runSeries.some(({ fingerprint }) => fingerprint === rollout.fingerprintFor(machine));
       if (hasRun === false) return fail(`calls the canary ${hostname} healthy, which has not run the version`);
     }
@@ -186,7 +184,7 @@ export class Told implements RolloutJudge {
     if (shareKey(this.#scene.world.processes)) return;
     const named = new Set<string>(missing?.first.map(({ hostname }) => hostname));
     const isWhole = unlistedOn === undefined && named.size === (missing?.machines ?? 0);
-    for (const machine of this.#machines.all()) {
+    for (const machine of this.#scene.machines.all()) {
       const { hostname, runSeries } = machine;
       const isChanged = rollout.changes(machine);
       if (isChanged === false && named.has(hostname)) return fail(`misses ${hostname}, which it does not change`);
@@ -200,7 +198,7 @@ export class Told implements RolloutJudge {
 
   /** A bolt that has seen the waves before `open` pass has had reports that count each machine which they waited for. */
   #judgeFinalCounts(server: SimProcess, rollout: Rollout, open: number): void {
-    const all = this.#machines.all();
+    const all = this.#scene.machines.all();
     const isWhole = rollout.preview?.leftOut.length === 0 && rollout.orders("rollout-skip").length === 0;
     if (!isWhole || rollout.halts.size > 0) return;
     const sure = all.filter((machine) => this.#awaitedTurn(rollout, machine) < open);
@@ -228,7 +226,7 @@ export class Told implements RolloutJudge {
     const key = keyOf(rollout.served);
     if (delivery?.staged?.key !== key || delivery.isLate || failedUs !== null || !served || keyOf(served) !== key)
       return Infinity;
-    const isSteady = this.#machines.steadyUs(machine) >= this.#scene.world.loop.nowUs - delivery.atUs;
+    const isSteady = machine.steadyUs() >= this.#scene.world.loop.nowUs - delivery.atUs;
     const isJudged =
       rollout.changes(machine) === true && !rollout.mayBeNewcomer(machine) && rollout.wasFailing(machine) === false;
     return isSteady && isJudged && !rollout.mayBePaused(machine) ? delivery.staged.turn : Infinity;
@@ -236,7 +234,7 @@ export class Told implements RolloutJudge {
 
   /** Bolts report with some delay, so each count lies between what was true a while ago and what is true now. */
   #judgeCounts(rollout: Rollout, { waves }: RolloutStatus, fail: (text: string) => void): void {
-    const all = this.#machines.all();
+    const all = this.#scene.machines.all();
     if (all.some((machine) => rollout.changes(machine) === null) || rollout.preview?.leftOut.length !== 0) return;
     const oldUs = this.#scene.world.loop.nowUs - this.#lagUs();
     const changed = all.filter((machine) => rollout.changes(machine) === true);
@@ -249,7 +247,7 @@ export class Told implements RolloutJudge {
         // The failures of a first boot may be those of the base.
         !rollout.isFirstBoot(machine) &&
         !rollout.mayBeHeld(machine) &&
-        this.#machines.steadyUs(machine) > this.#lagUs();
+        machine.steadyUs() > this.#lagUs();
       return series === undefined
         ? []
         : { ...series, isOld: isSure && Math.max(series.sinceUs, rollout.startedUs) < oldUs };
@@ -295,10 +293,10 @@ export class Told implements RolloutJudge {
     const mayHaveForgotten =
       rewoundUs >
         Math.min(sinceUs, this.#running.get(server)?.rollout.startedUs ?? Infinity) - world.calm.settlingUs("fleet") ||
-      this.#machines.all().some(isLost);
+      this.#scene.machines.all().some(isLost);
     const isWhole = !mayHaveForgotten && owners.every((one) => one !== undefined && isFellow(one));
     const since = { fromUs: sinceUs - world.calm.settlingUs("fleet"), toUs: Infinity };
-    const isSteady = !world.calm.had("move", since) && this.#machines.areAllPlain();
+    const isSteady = !world.calm.had("move", since) && this.#scene.machines.areAllPlain();
     return isWhole && isSteady && world.processes.every(({ config }) => config.policyAccept === null);
   }
 }

@@ -6,7 +6,7 @@ import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
-import type { MachineHistory, MachineRecord } from "./courses.ts";
+import type { MachineHistory } from "../machines/machine-history.ts";
 import type { Rollout } from "./rollout.ts";
 import type { RolloutJudge, RolloutView } from "./rollouts.ts";
 
@@ -93,16 +93,14 @@ export class Trials implements RolloutJudge {
   /** When a machine last began or ceased to fail, to refuse a version or to be away. Arrivals do not count. */
   lastNoiseUs = 0;
   readonly #scene: Scene;
-  readonly #machines: MachineRecord;
   readonly #trials = new Map<SimEnvoy, Trial>();
   readonly #lastFailures = new Map<SimEnvoy, { readonly once: string[]; readonly twice: string[] }>();
   /** The life of each agent at its last check-in. */
   readonly #heardLives = new Map<SimEnvoy, number>();
   readonly #away = new Set<SimEnvoy>();
 
-  constructor(scene: Scene, machines: MachineRecord) {
+  constructor(scene: Scene) {
     this.#scene = scene;
-    this.#machines = machines;
   }
 
   of(rollout: Rollout, machine: MachineHistory): Trial | undefined {
@@ -158,12 +156,12 @@ export class Trials implements RolloutJudge {
     const { world, scenario } = this.#scene;
     const trial = this.#trials.get(envoy);
     if (request.type === "report" && reply.type === "noted") trial?.onReported(request.run.startedMs, world.loop.nowUs);
-    const machine = this.#machines.of(envoy);
+    const machine = this.#scene.machines.of(envoy);
     if (machine === undefined || !envoy.isUp() || (reply.type !== "same" && reply.type !== "policy")) return;
     this.#heardLives.set(envoy, envoy.life());
     if (trial === undefined || trial.hasBaked) return;
     // A bake is complete once a further run has passed, and the check-in after that has shown it.
-    const wellUs = Math.min(world.loop.nowUs - trial.wellSinceUs, this.#machines.steadyUs(machine));
+    const wellUs = Math.min(world.loop.nowUs - trial.wellSinceUs, machine.steadyUs());
     trial.hasBaked = wellUs > longestBakeUs(trial.rollout) + 2 * scenario.bolts.checkin;
   }
 }

@@ -12,17 +12,16 @@ import type { Scene } from "../judge.ts";
 import { acceptsFrom } from "../policy/last-word.ts";
 import { hasSteps } from "../policy/timeouts.ts";
 import { keyOf } from "../policy/publications.ts";
-import { showsIn, type MachineHistory, type MachineRecord, type RunSeries } from "./courses.ts";
+import type { MachineHistory } from "../machines/machine-history.ts";
+import { showsIn, type RunSeries } from "../machines/run-series.ts";
 import { bakeShare, type Rollout } from "./rollout.ts";
 import type { RolloutJudge, RolloutView } from "./rollouts.ts";
 
 export class Waves implements RolloutJudge {
   readonly #scene: Scene;
-  readonly #machines: MachineRecord;
 
-  constructor(scene: Scene, machines: MachineRecord) {
+  constructor(scene: Scene) {
     this.#scene = scene;
-    this.#machines = machines;
   }
 
   onView({ server, rollout, brief }: RolloutView): void {
@@ -62,7 +61,7 @@ export class Waves implements RolloutJudge {
     const fail = (promise: "R1" | "R3", why: string): void =>
       this.#scene.fail(promise, server, `${what} ${rollout.name}, although ${why}`);
     const troubles = new Map<number, string[]>();
-    for (const machine of this.#machines.all()) {
+    for (const machine of this.#scene.machines.all()) {
       if (machine.isConfused || rollout.changes(machine) !== true) continue;
       const series = rollout.seriesOf(machine);
       const isCanary = rollout.isCanary(machine);
@@ -95,7 +94,7 @@ export class Waves implements RolloutJudge {
     if (rollout.isCanary(machine)) return true;
     if (rollout.isFirstBoot(machine)) return false;
     if (rollout.mayBeHeld(machine) || (turn === rollout.lastWave && rollout.mayBeNewcomer(machine))) return false;
-    const wasSilent = this.#machines.steadyUs(machine) < this.#scene.world.loop.nowUs - (delivery?.atUs ?? sinceUs);
+    const wasSilent = machine.steadyUs() < this.#scene.world.loop.nowUs - (delivery?.atUs ?? sinceUs);
     return !wasSilent || !rollout.mayHaveBudget(machine, sinceUs);
   }
 
@@ -137,8 +136,7 @@ export class Waves implements RolloutJudge {
   #isPassedBy(rollout: Rollout, machine: MachineHistory): boolean {
     const { world, scenario } = this.#scene;
     const server = machine.service?.by;
-    const isSteady =
-      this.#machines.steadyUs(machine) > world.loop.nowUs - rollout.startedUs + 3 * scenario.bolts.checkin;
+    const isSteady = machine.steadyUs() > world.loop.nowUs - rollout.startedUs + 3 * scenario.bolts.checkin;
     if (server === undefined || !isSteady || (rollout.waveOf(machine) ?? Infinity) >= rollout.opened) return false;
     const served = server.status()?.policy;
     if (!served || keyOf(served) !== keyOf(rollout.served) || this.#mayBePassedOver(rollout, server)) return false;

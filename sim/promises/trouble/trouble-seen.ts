@@ -13,6 +13,7 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../history.ts";
 import type { Audit, Judge, Scene } from "../judge.ts";
+import { followedMax } from "../machines/record.ts";
 import { judgeBolts } from "./bolts-shown.ts";
 import { DamageShown } from "./damage-shown.ts";
 import { DisksShown } from "./disks-shown.ts";
@@ -30,8 +31,6 @@ import type { AgentAct } from "../../world/context.ts";
 
 /** A look costs as much as some dozen events, so only every so many checks has one. */
 const lookEvery = 7;
-/** With more agents than this, their check-ins are not followed. */
-const agentsMax = 2_000;
 /** The servers that the audit asks. */
 const auditedMax = 3;
 const dayMs = 86_400_000;
@@ -57,7 +56,7 @@ export class TroubleSeen implements Judge {
     this.#damage = new DamageShown(scene);
     this.#failed = new FailedShown(scene);
     const agents = scene.scenario.steps.reduce((sum, step) => sum + agentsStartedBy(step), 0);
-    this.#machines = agents <= agentsMax ? new MachinesShown(scene) : null;
+    this.#machines = agents <= followedMax ? new MachinesShown(scene) : null;
   }
 
   onEvent(event: ScenarioEvent): void {

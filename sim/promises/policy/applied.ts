@@ -10,7 +10,7 @@ import type { Placement } from "../../../src/core/fleet-model/placement.ts";
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import type { Policy } from "../../../src/core/policy/policy.ts";
 import { resourceId } from "../../../src/core/policy/resource.ts";
-import type { ServedPolicy, StatusReport } from "../../../src/core/protocol/status.ts";
+import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import { authorsOf } from "../../world/authors.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
@@ -21,10 +21,13 @@ import type { Audit, Judge, Scene } from "../judge.ts";
 import type { Ahead } from "./ahead.ts";
 import { appliedOn, fingerprintFor, isCatalogOf, isMatch, resourcesFor } from "./catalog-twin.ts";
 import { acceptsFrom } from "./last-word.ts";
-import { Followed, hasSteps, isOwnTakeBack, peersOf, runUs, serverOf, signedPauseUs, spareUs } from "./timeouts.ts";
+import { hasSteps, isOwnTakeBack, peersOf, runUs, serverOf, signedPauseUs, spareUs } from "./timeouts.ts";
 import { mayRefuse } from "./signatures.ts";
 import { described, type Publications } from "./publications.ts";
 import { lineUpTo, withdrawnIn } from "./withdrawals-twin.ts";
+
+/** The audit compares the content of so many machines, drawn evenly from the whole fleet. */
+const auditedMax = 200;
 
 /** A catalog that a bolt has sent. */
 interface Offer {
@@ -51,20 +54,15 @@ interface Watched {
   life: number;
 }
 
-export class Machines implements Judge {
+const newWatched = (): Watched => ({ offers: new Map(), applied: null, leaving: null, ranUs: 0, life: -1 });
+
+export class Applied implements Judge {
   readonly #scene: Scene;
   readonly #publications: Publications;
   readonly #ahead: Ahead;
   /** Each move is judged once, because a restored agent is told again of one that was made long before. */
-  readonly #firstServedUs = new Map<SimEnvoy, number>();
   readonly #toldMoves = new Set<string>();
-  readonly #followed = new Followed<Watched>(() => ({
-    offers: new Map(),
-    applied: null,
-    leaving: null,
-    ranUs: 0,
-    life: -1,
-  }));
+  readonly #watched = new Map<SimEnvoy, Watched>();
 
   constructor(scene: Scene, publications: Publications, ahead: Ahead) {
     this.#scene = scene;
@@ -75,7 +73,7 @@ export class Machines implements Judge {
   /** A machine that is restored is as its backup has it. */
   onEvent(event: ScenarioEvent): void {
     if (!("fault" in event) || event.fault !== "agent-old-image") return;
-    for (const [envoy, watched] of this.#followed.states) {
+    for (const [envoy, watched] of this.#watched) {
       if (!isMatch(event.envoys, envoy.hostname)) continue;
       watched.applied = null;
       watched.offers.clear();
@@ -88,7 +86,7 @@ export class Machines implements Judge {
       ({ disk }: SimProcess) =>
         new Set(disk.saved().envoys.flatMap(({ record }) => (record.state.type === "moved" ? record.envoy : []))),
     );
-    for (const [envoy, watched] of this.#followed.states) {
+    for (const [envoy, watched] of this.#watched) {
       const placement = envoy.placement();
       if (placement === null || watched.leaving?.placement === placement) continue;
       const owner = this.#scene.world.byId(placement.owner);
@@ -101,20 +99,17 @@ export class Machines implements Judge {
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
     if (reply.type === "placed") this.#judgeMove(envoy, by, reply.assignment.message.placement);
-    if (reply.type === "policy" && !this.#firstServedUs.has(envoy))
-      this.#firstServedUs.set(envoy, this.#scene.world.loop.nowUs);
     if (reply.type === "same" && reply.mark !== undefined) this.#noteStamp(envoy, by);
     if (reply.type !== "policy" || request.type !== "check-in") return;
-    const watched = this.#followed.of(envoy);
-    const status = watched === undefined ? null : by.status();
-    if (watched === undefined || !status?.policy) return;
-    const { policy: live, rollout } = status;
+    const watched = this.#scene.machines.stateIn(this.#watched, envoy, newWatched);
+    const live = by.outline()?.policy;
+    if (watched === undefined || !live) return;
     const { catalog, version } = reply;
     const served = this.#publications.givenBy(by, reply);
     if (served === null) {
       const mayBeFrozen =
         reply.pauses !== undefined && this.#publications.contentsNumbered(version).includes(undefined);
-      if (version !== rollout?.base && !mayBeFrozen)
+      if (version !== by.status()?.rollout?.base && !mayBeFrozen)
         this.#scene.fail("P3", by, `gives version ${version}, neither base nor candidate`, "authority");
       return void watched.offers.delete(catalog?.fingerprint ?? "");
     }
@@ -126,13 +121,14 @@ export class Machines implements Judge {
       const offer = {
         by,
         served,
-        spanner: spannerOf(status),
+        spanner: spannerOf(by),
         isOrdered: isOrdered || wasOrdered,
         isFirst: request.fingerprint === "",
       };
       watched.offers.set(catalog.fingerprint, offer);
     }
-    if (served === live) this.#judgeWithdrawn(by, served, reply.withdrawn ?? []);
+    const isLive = served.version === live.version && served.row === live.row && served.tree === live.tree;
+    if (isLive) this.#judgeWithdrawn(by, served, reply.withdrawn ?? []);
     const content = this.#publications.contentOf(served.tree);
     if (version !== served.version)
       this.#scene.fail("P3", by, `calls its version ${served.version} version ${version}`);
@@ -146,7 +142,7 @@ export class Machines implements Judge {
   }
 
   onRun(envoy: SimEnvoy, { fingerprint, error, outcomes }: AppliedRun): void {
-    const watched = this.#followed.states.get(envoy);
+    const watched = this.#watched.get(envoy);
     if (watched === undefined) return;
     watched.ranUs = this.#scene.world.loop.nowUs;
     watched.life = envoy.life();
@@ -163,7 +159,7 @@ export class Machines implements Judge {
   check(): void {
     const { world, scenario } = this.#scene;
     const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
-    for (const [envoy, watched] of this.#followed.states) {
+    for (const [envoy, watched] of this.#watched) {
       if (watched.life !== envoy.life() || (envoy.work?.policy?.catalog ?? null) === null) watched.life = -1;
       if (envoy.isFetching || envoy.isSlow() || envoy.freeFromUs() > world.loop.nowUs - 2_000_000)
         watched.ranUs = world.loop.nowUs;
@@ -179,7 +175,7 @@ export class Machines implements Judge {
     const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
     const isDue = spareUs(audit) >= 3 * scenario.bolts.checkin + pauseUs + runUs;
     if (!this.#scene.judges("P3 machines end with what the policy gives them", isDue)) return;
-    const stride = Math.ceil(world.envoys.length / 200);
+    const stride = Math.ceil(world.envoys.length / auditedMax);
     for (const envoy of world.envoys.filter((_, at) => at % stride === 0)) {
       const server = serverOf(this.#scene, envoy);
       const served = server?.outline()?.policy ?? null;
@@ -191,7 +187,7 @@ export class Machines implements Judge {
   /** An ephemeral machine whose first version had waves, and failed, gets the base. */
   #mayFallBack({ id, isEphemeral }: SimEnvoy, { isFirst, served }: Offer): boolean {
     const hasWaves = this.#publications.contentOf(served.tree)?.plan !== undefined;
-    return isEphemeral && isFirst && hasWaves && this.#scene.history.failedMachines.has(id);
+    return isEphemeral && isFirst && hasWaves && this.#scene.machines.failed.has(id);
   }
 
   /** A run touches nothing that a condition leaves out on its machine. */
@@ -210,10 +206,10 @@ export class Machines implements Judge {
 
   /** A server that has founded a spanner makes the version of its machines one of that spanner, unless it has lost it. */
   #noteStamp(envoy: SimEnvoy, by: SimProcess): void {
-    const offer = this.#followed.states.get(envoy)?.applied?.offer;
+    const offer = this.#watched.get(envoy)?.applied?.offer;
     const status = offer?.served.row === null ? by.status() : null;
     if (offer === undefined || status === null || (status.policy?.version ?? 0) < offer.served.version) return;
-    offer.spanner = spannerOf(status);
+    offer.spanner = spannerOf(by);
     offer.isCarried = status.policy !== null && status.policy.row !== null;
   }
 
@@ -226,7 +222,7 @@ export class Machines implements Judge {
     const { rewinds, requests } = this.#scene.history;
     if (from.spanner !== to.spanner) {
       if (requests.some(({ request }) => request.type === "restore-accept" && !request.dryRun)) return;
-      const knownUs = this.#firstServedUs.get(envoy) ?? Infinity;
+      const knownUs = this.#scene.machines.of(envoy)?.firstPolicyUs ?? Infinity;
       const isOfSpanner = from.served.row !== null || from.isCarried === true;
       if (rewinds.some(({ isTold, toUs }) => isTold !== true || toUs <= knownUs || isOfSpanner))
         return this.#scene.excuse("version-of-other-spanner", [to.by, envoy]);
@@ -249,7 +245,7 @@ export class Machines implements Judge {
     const move = `${envoy.id} ${owner} ${fence} ${generation}`;
     if (this.#toldMoves.has(move)) return;
     this.#toldMoves.add(move);
-    const { placement, served, atUs = 0 } = this.#followed.states.get(envoy)?.leaving ?? {};
+    const { placement, served, atUs = 0 } = this.#watched.get(envoy)?.leaving ?? {};
     if (served === undefined || placement?.owner !== by.id || placement !== envoy.placement()) return;
     if (fence !== placement.fence || generation !== placement.generation + 1) return;
     const target = world.byId(owner);
@@ -325,6 +321,11 @@ export class Machines implements Judge {
   }
 }
 
-function spannerOf({ genesis, policy, bolts }: StatusReport): string {
+function spannerOf(server: SimProcess): string {
+  // A status counts the whole fleet, which is too slow for each catalog that a large spanner sends.
+  const { phase, policy } = server.outline() ?? {};
+  const isAmongPeers = phase === "member" && server.genesis() !== null;
+  if (isAmongPeers && policy?.row !== null) return `${server.genesis()} false`;
+  const { genesis, bolts = [] } = server.status() ?? {};
   return `${genesis} ${policy?.row === null && bolts.length <= 1}`;
 }
