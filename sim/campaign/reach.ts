@@ -3,7 +3,7 @@
  * points in rare branches of the core, and the known limitations. A campaign proves nothing about the rest, so it names
  * that.
  */
-import type { Reach } from "../promises/judge.ts";
+import type { Reach } from "../invariants/oracle.ts";
 import { faultForms } from "../scenario/fault-forms.ts";
 import { wordOf } from "../world/order-words.ts";
 import type { ScenarioRun } from "../play/scenario-run.ts";

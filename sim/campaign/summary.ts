@@ -2,7 +2,7 @@
  * Adds up the results of one campaign of random scenarios, or of several (CP-4). A campaign's range of seeds is split
  * into shards, each of which is played and saved by itself.
  */
-import type { Reach } from "../promises/judge.ts";
+import type { Reach } from "../invariants/oracle.ts";
 import { mergeCauses, type Cause } from "./causes.ts";
 import { figuresOf, type Figures } from "./counts.ts";
 import { addCoverage, type Coverage } from "./coverage.ts";

@@ -10,7 +10,7 @@ import type { SimProcess } from "../world/process.ts";
 import type { Side } from "../world/sides.ts";
 import type { SimWorld } from "../world/world.ts";
 import { invariantsOf } from "./all.ts";
-import { Excuses, type Concerned, type Excuse } from "./excuses.ts";
+import { Excuses, type Concerned } from "./excuses.ts";
 import { Facts, membersAmong } from "./facts.ts";
 import type { LimitationId } from "./gen/limitations.ts";
 import type { Audit, Oracle, Reach, Round, SentRequest, Stage } from "./oracle.ts";
@@ -169,11 +169,6 @@ export class Checker {
     if (!isDue && limitation !== undefined) this.excused.add(limitation, concerned);
     return isDue;
   }
-
-  /** Short for a precondition that is named after a known limitation, and that the caller has seen to fail. */
-  readonly excuse: Excuse = (limitation, concerned) => {
-    this.judges(`any: unless excused by ${limitation}`, false, limitation, concerned);
-  };
 
   fail(oracle: string, bolt: string, text: string, concern?: Concern): void {
     if (this.precondition?.(oracle, concern, bolt) === false) return;

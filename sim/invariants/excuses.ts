@@ -6,9 +6,6 @@ import { limitations, type LimitationId } from "./gen/limitations.ts";
 /** A server, a machine, or the hostname of a machine. */
 export type Concerned = SimProcess | SimEnvoy | string;
 
-/** Notes that a promise was not kept because of a known limitation. The caller has seen that its premise holds. */
-export type Excuse = (limitation: LimitationId, concerned: readonly Concerned[]) => void;
-
 /** An entry of docs/reference/known-limitations.md, as a verdict names it. */
 export interface MetLimitation {
   readonly id: LimitationId;

@@ -58,11 +58,12 @@ function withoutInherited({ checker }: ScenarioRun, answers: readonly Given[]): 
       bolt.replicaOf(row.bolt)?.tree.get(row) === undefined &&
       answers.some(({ answer }) => !answer.envoys.some(({ envoy }) => envoy === row.envoy));
     const envoys = given.answer.envoys.filter((row) => !isInherited(row));
-    if (envoys.length < given.answer.envoys.length)
-      checker.excuse("machines-never-announced", [
-        given.process,
-        ...given.answer.envoys.filter(isInherited).map(({ hostname }) => hostname),
-      ]);
+    checker.judges(
+      "I13 all machines were announced",
+      envoys.length >= given.answer.envoys.length,
+      "machines-never-announced",
+      [given.process, ...given.answer.envoys.filter(isInherited).map(({ hostname }) => hostname)],
+    );
     return { ...given, answer: { ...given.answer, envoys } };
   });
 }
@@ -76,7 +77,10 @@ function reportDifferences(run: ScenarioRun, answers: readonly Given[]): string 
     if (!areAlike(given, answers.find((one) => one.build === build) ?? first)) return true;
     if (!areAlike(given, first)) return true;
     if (answer.envoys.every((one) => misplaced.get(`${one.envoy} ${one.bolt}`) !== !one.misplaced)) return false;
-    if (digest !== first.digest) run.checker.excuse("misplaced-by-own-roster", [first.process, given.process]);
+    run.checker.judges("I13 two bolts have equal rosters", digest === first.digest, "misplaced-by-own-roster", [
+      first.process,
+      given.process,
+    ]);
     return digest === first.digest;
   });
   for (const { process } of odd) {

@@ -90,7 +90,7 @@ export function endingOf(run: ScenarioRun): Ending {
   if (shareKey(running)) {
     // Two servers with one key keep overwriting each other's PROFILE, at every bolt.
     const clones = running.filter((one) => running.some((other) => other !== one && other.id === one.id));
-    checker.excuse("key-used-twice", clones);
+    checker.judges("any: no two servers end with one key", false, "key-used-twice", clones);
     return nothing(limitations["key-used-twice"], isCut || limited.length > 0 ? "unjudged" : "clones");
   }
   const sides = groups.flatMap((group): Side[] => {

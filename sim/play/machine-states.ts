@@ -10,7 +10,7 @@ import { secretsOf } from "../../src/core/policy/secrets.ts";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
 import { decodePolicy } from "../../src/core/policy/codec.ts";
 import { valueText } from "../../src/adapters/yaml/problem.ts";
-import type { SentRequest } from "../promises/history.ts";
+import type { SentRequest } from "../invariants/oracle.ts";
 import { bytesOf } from "../promises/policy/publications.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import { renderedFor } from "../world/rendering.ts";

@@ -16,9 +16,14 @@ export function serversApart(running: readonly SimProcess[], checker: Checker): 
   const cutOff = members.filter((one) => isBeyondUnknownCut(one, members));
   const removed = [...unbelieving, ...cutOff];
   const standalone = running.filter((one) => isStandaloneAgain(one, members));
-  if (unbelieving.length > 0) checker.excuse("remover-unknown", unbelieving);
-  if (cutOff.length > 0) checker.excuse("cut-unknown", cutOff);
-  if (standalone.length > 0) checker.excuse("restored-to-standalone", standalone);
+  checker.judges("I12 a removed bolt knows its remover", unbelieving.length === 0, "remover-unknown", unbelieving);
+  checker.judges("I12 a removed bolt knows the cut", cutOff.length === 0, "cut-unknown", cutOff);
+  checker.judges(
+    "I12 no bolt was restored to standalone",
+    standalone.length === 0,
+    "restored-to-standalone",
+    standalone,
+  );
   if (removed.length + standalone.length === 0) return [];
   const sidesWithRemoved = (server: SimProcess): boolean =>
     removed.some(({ id }) => server.bolt()?.roster.view().byId.get(id)?.standing.status === "member");

@@ -10,8 +10,6 @@ import { orderIn } from "../world/orders.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SentRequest } from "../invariants/oracle.ts";
 
-export type { SentRequest };
-
 /** A server lost what it had stored between two moments, because its disk was emptied or restored from a backup. */
 export interface Rewind {
   readonly server: SimProcess;

@@ -83,7 +83,7 @@ export function mixReleases(
   history.leavesUnconfirmed = ({ to, request, answer }) => {
     const mayBeLost = answer?.type === "refused" && lostAnswerCodes.includes(answer.refusal.code);
     if (!mayBeLost || !to.build.isOldest || orderIn(request)?.dryRun !== false) return false;
-    checker.excuse("old-refusal-uncertain", [to]);
+    checker.judges("P1 a refusal is certain", false, "old-refusal-uncertain", [to]);
     return true;
   };
 }

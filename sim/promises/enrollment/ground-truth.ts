@@ -2,7 +2,8 @@
  * What really happened in a run, against which the judges of enrollments check the answers of bolts. The functions tell
  * what a bolt must have known, and what it may have lost.
  */
-import { outcomeOf, type SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
+import { outcomeOf } from "../history.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import { areInTouch } from "../members/bolt-views.ts";

@@ -5,7 +5,7 @@
 import type { Refusal } from "../../../src/core/kernel/refusal.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
-import type { Audit } from "../judge.ts";
+import type { Audit } from "../../invariants/oracle.ts";
 import { heardBy, mayBeCut, mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
 import type { Admission, Applicant } from "./applicants.ts";
 import type { Enroll } from "../machines/key-history.ts";

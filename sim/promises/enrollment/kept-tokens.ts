@@ -4,7 +4,8 @@
  */
 import type { SignedEnrollmentToken } from "../../../src/core/fleet-model/statement.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
+import { isDryRun, outcomeOf } from "../history.ts";
 import type { Scene } from "../judge.ts";
 import { askedBy, mayBeCut, mayHaveForgotten, type GroundTruth, type Question } from "./ground-truth.ts";
 

@@ -5,7 +5,7 @@
  */
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { SimProcess } from "../../world/process.ts";
-import type { SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
 import { mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
 import type { Applicant } from "./applicants.ts";
 

@@ -2,7 +2,7 @@
  * Checks that nobody is kept out without a reason (P6): once all is quiet, a machine that asks to enroll is in, or
  * refused for a lasting reason.
  */
-import type { Audit } from "../judge.ts";
+import type { Audit } from "../../invariants/oracle.ts";
 import type { GroundTruth } from "./ground-truth.ts";
 
 /** Other judges hold each of these refusals to its reason. */

@@ -9,8 +9,8 @@ import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { Refusal } from "../../../src/core/kernel/refusal.ts";
 import type { RemovalsUndone } from "../../../src/core/protocol/removals.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { outcomeOf, type SentRequest } from "../history.ts";
-import type { Audit } from "../judge.ts";
+import type { Audit, SentRequest } from "../../invariants/oracle.ts";
+import { outcomeOf } from "../history.ts";
 import { askedBy, heardBy, mayBeCut, mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
 import { Lapses } from "./lapses.ts";
 import { isNamed, type Admission, type Applicant } from "./applicants.ts";
@@ -86,15 +86,21 @@ export class Removals {
       const restoredUs = scene.history.rewinds.findLast(({ server }) => server === by)?.atUs ?? -1;
       if (restoredUs > removal.order.sentUs && servesBlindly(scene, by, restoredUs))
         scene.fail("P2", by, `serves ${envoy.hostname} without any news, and does not say so`);
-      return scene.excuse(knowledge.ignoranceOf([removal.news]), [by, envoy]);
+      scene.judges("P2 a bolt has heard of a removal", false, knowledge.ignoranceOf([removal.news]), [by, envoy]);
+      return;
     }
     const undoings = this.#undoings.filter(
       (sent) => mayUndo(scene, sent, envoy.id, removal.order) && !this.#lapses.hasLapsed(sent, machine, by),
     );
     if (undoings.length === 0)
       scene.fail("P2", by, `serves ${envoy.hostname}, which an operator has taken out`, "withdrawals");
-    else if (!undoings.some((sent) => isAimedAt(sent, removal.order)))
-      scene.excuse("removal-undone-by-cut", [by, envoy]);
+    else
+      scene.judges(
+        "P2 no cut has undone a removal",
+        undoings.some((sent) => isAimedAt(sent, removal.order)),
+        "removal-undone-by-cut",
+        [by, envoy],
+      );
   }
 
   /** Called when a bolt tells a machine that it is out. */
@@ -152,9 +158,9 @@ export class Removals {
       const orders = applicants.takeOutsOf(machine);
       const isChosen = orders.some((order) => isAimedAt(sent, order));
       if (listed !== undefined && !isChosen) {
-        if (orders.some((order) => mayBeSignedAlone(scene, sent, order)))
-          scene.excuse("removal-undone-by-cut", [to, envoy]);
-        else scene.fail("P2", to, `undoes a removal of ${envoy.hostname} that is not meant`, "orders");
+        const mayBeAlone = orders.some((order) => mayBeSignedAlone(scene, sent, order));
+        if (scene.judges("P2 a removal was not signed alone", !mayBeAlone, "removal-undone-by-cut", [to, envoy]))
+          scene.fail("P2", to, `undoes a removal of ${envoy.hostname} that is not meant`, "orders");
       }
       const sides = orders.map((order) => sideOfCut(scene, sent, order));
       if (listed !== undefined && isChosen && sides.every((side) => side === "before"))

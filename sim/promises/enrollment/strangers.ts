@@ -4,8 +4,8 @@
  */
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
-import type { Audit } from "../judge.ts";
+import type { Audit, SentRequest } from "../../invariants/oracle.ts";
+import { isDryRun, outcomeOf } from "../history.ts";
 import type { GroundTruth } from "./ground-truth.ts";
 import { isNamed, type Admission, type Applicant } from "./applicants.ts";
 

@@ -7,7 +7,8 @@ import { matchesText } from "../../../src/core/pattern/glob.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { Concern } from "../../invariants/violation.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
+import { isDryRun, outcomeOf } from "../history.ts";
 import { areInTouch } from "../members/bolt-views.ts";
 import { askedBy, mayBeCut, mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
 import { mayBeInherited, type MadeToken } from "./kept-tokens.ts";
@@ -144,8 +145,15 @@ export class Tokens {
     const isOut = deciders.every(hasRemoval) && !mayBeCut(scene) && !this.#isMember(issuer, owner);
     if (isOut && !mayBeInherited(scene, token)) fail("of a bolt that was removed", "authority");
     if (token.revocations.length > 0) {
-      if (token.revocations.some(isKnown)) fail("that was revoked");
-      else scene.excuse(knowledge.ignoranceOf(token.revocations), [...deciders, assignment.hostname]);
+      if (
+        scene.judges(
+          "P6 a bolt has heard of a revocation",
+          token.revocations.some(isKnown),
+          knowledge.ignoranceOf(token.revocations),
+          [...deciders, assignment.hostname],
+        )
+      )
+        fail("that was revoked");
     }
     if (owner !== null) this.#judgeCount(token, owner, sinceUs, fail);
   }
@@ -262,9 +270,8 @@ export class Tokens {
       if (takeOuts.some(isReplace) && !this.#isEndedByRemoval(token, machine)) return false;
       if (takeOuts.length === 0 || token.signed.message.count <= exactUsesMax) return true;
       const hasOther = [...this.byId.values()].some((other) => other !== token && other.askers.has(machine));
-      if (!hasOther && machine.askingSinceUs === null) return true;
-      scene.excuse("token-use-given-back", [machine.envoy]);
-      return false;
+      const isKept = !hasOther && machine.askingSinceUs === null;
+      return scene.judges("P6 no use of a token was given back", isKept, "token-use-given-back", [machine.envoy]);
     });
     return [...new Map(lasting.map((use) => [use.machine, use])).values()];
   }
@@ -303,7 +310,12 @@ export class Tokens {
     });
     if (here.length - forgotten.length > count) fail("whose uses are spent");
     else if (here.length > count)
-      scene.excuse(this.#truth.knowledge.ignoranceOf(forgotten.flatMap(({ news }) => news ?? [])), [owner]);
+      scene.judges(
+        "P6 a bolt remembers the uses of a token",
+        false,
+        this.#truth.knowledge.ignoranceOf(forgotten.flatMap(({ news }) => news ?? [])),
+        [owner],
+      );
     else if (here.length + lasting.filter((use) => this.#isInherited(use, owner, sinceUs)).length > count)
       fail("whose uses were spent at its primary");
   }

@@ -9,7 +9,7 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { askedBy, type GroundTruth } from "../enrollment/ground-truth.ts";
 import type { News } from "../enrollment/news.ts";
-import type { SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
 import type { Judge } from "../judge.ts";
 import { isSteadyFor } from "./steady.ts";
 

@@ -6,8 +6,9 @@ import type { Placement } from "../../../src/core/fleet-model/placement.ts";
 import type { MoveReport } from "../../../src/core/protocol/moves.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { isDryRun, type SentRequest } from "../history.ts";
-import type { Audit, Judge, Scene } from "../judge.ts";
+import type { Audit, SentRequest } from "../../invariants/oracle.ts";
+import { isDryRun } from "../history.ts";
+import type { Judge, Scene } from "../judge.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import { targetsOf } from "./bars.ts";
 import type { MoveOrders } from "./move-orders.ts";
@@ -127,9 +128,19 @@ export class DrainsJudge implements Judge {
         server,
         `is ${state} with ${counted} machines to go, and ${known.length} depend on it, such as ${names.join(" and ")}`,
       );
-    else if (remembered.length > counted) this.#scene.excuse("drain-misses-arrivals", [server, ...remembered]);
-    else if (state === "drained" && machines.length > 0)
-      this.#scene.excuse("drain-misses-forgotten", [server, ...machines]);
+    else if (
+      this.#scene.judges("P7 a drain knows of all arrivals", remembered.length <= counted, "drain-misses-arrivals", [
+        server,
+        ...remembered,
+      ]) &&
+      state === "drained"
+    )
+      this.#scene.judges(
+        "P7 a drained bolt has forgotten no machine",
+        machines.length === 0,
+        "drain-misses-forgotten",
+        [server, ...machines],
+      );
   }
 
   /**
@@ -175,8 +186,15 @@ export class DrainsJudge implements Judge {
       if (isHere && hasTarget && targets.every((to) => isPretext(this.#scene, view, to, why)))
         this.#scene.fail("P2", server, `does not drain ${hostname} because of ${why}, which is not true`);
       if (isHere || why !== "NOT_ARRIVED") continue;
-      if (envoy.hasForgottenAdoption) this.#scene.excuse("restored-while-moving", [server, envoy]);
-      else this.#scene.fail("P7", server, `is never drained: it waits for ${hostname}, which another bolt serves`);
+      if (
+        this.#scene.judges(
+          "P7 no machine was restored while it moved",
+          !envoy.hasForgottenAdoption,
+          "restored-while-moving",
+          [server, envoy],
+        )
+      )
+        this.#scene.fail("P7", server, `is never drained: it waits for ${hostname}, which another bolt serves`);
     }
   }
 }

@@ -2,7 +2,8 @@
 import type { BoltId, RowId } from "../../../src/core/kernel/id.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { Row } from "../../../src/core/roster/row.ts";
-import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
+import { isDryRun, outcomeOf } from "../history.ts";
 import { invitesNamed } from "./invites.ts";
 import type { MemberList } from "./member-list.ts";
 import { hasClaimed } from "./owners.ts";

@@ -32,7 +32,8 @@ export function closedBy(
     const hasHeardLater = (reportOf(view, mint.origin)?.incarnation ?? 0) > mint.incarnation;
     if (made.epoch !== made.to.epoch() || (own?.incarnation ?? 0) > mint.incarnation)
       return made.to === server || hasHeardLater ? true : undefined;
-    if (isRestored && hasHeardLater) scene.excuse("invite-listed-void", [server]);
+    const isVoided = isRestored && hasHeardLater;
+    scene.judges("P6 no restore has voided an invite", !isVoided, "invite-listed-void", [server]);
     return isRestored && (hasHeardLater || hasRivalBranch(list, mint)) ? undefined : false;
   };
   // A bolt notices a jump of its clock late, and keeps its own time when the clock goes back or stands still.

@@ -10,9 +10,9 @@ import type { MoveReport, WhereReport } from "../../../src/core/protocol/moves.t
 import type { Row } from "../../../src/core/roster/row.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import { shareKey, type SimProcess } from "../../world/process.ts";
-import type { SentRequest } from "../history.ts";
+import type { Audit, SentRequest } from "../../invariants/oracle.ts";
 import { spreadUs } from "../enrollment/news.ts";
-import type { Audit, Judge, Scene } from "../judge.ts";
+import type { Judge, Scene } from "../judge.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { MoveOrders } from "./move-orders.ts";
 import { isPretext } from "./obstacles.ts";

@@ -5,7 +5,8 @@
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { MoveRequest } from "../../../src/core/protocol/moves.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
+import { isDryRun, outcomeOf } from "../history.ts";
 import type { Scene } from "../judge.ts";
 import type { BoltViews } from "./bolt-views.ts";
 

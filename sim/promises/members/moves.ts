@@ -13,7 +13,7 @@ import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { mayHaveForgotten } from "../enrollment/ground-truth.ts";
-import type { SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { mayHaveHappened } from "./effects.ts";
 import type { MoveOrder, MoveOrders } from "./move-orders.ts";
@@ -181,11 +181,12 @@ export class MovesJudge implements Judge {
     if (target !== undefined && !this.#orders.mayBeActive(target, fromUs - handOverUs))
       this.#scene.fail("P2", by, `has handed ${what}, which is being drained`, "orders");
     if (isReassigned) return;
-    if (order === undefined && by.id !== held.owner && this.#wasOffered(envoy, to))
-      this.#scene.excuse("offer-left", [envoy]);
-    else if (order === undefined)
-      this.#scene.fail("P2", by, `has handed ${what}, and no order in force says so`, "orders");
-    else if (other === undefined && isDirect) this.#judgeRate(order, by);
+    const isByOffer = order === undefined && by.id !== held.owner && this.#wasOffered(envoy, to);
+    if (this.#scene.judges("P2 no earlier offer explains a move", !isByOffer, "offer-left", [envoy])) {
+      if (order === undefined)
+        this.#scene.fail("P2", by, `has handed ${what}, and no order in force says so`, "orders");
+      else if (other === undefined && isDirect) this.#judgeRate(order, by);
+    }
   }
 
   /** Whether a reassign to this bolt failed at its source when the target may have had the offer already. */

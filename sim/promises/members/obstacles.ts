@@ -5,7 +5,7 @@
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { SimProcess } from "../../world/process.ts";
-import type { SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { areInTouch, stateOf, type BoltView, type BoltViews } from "./bolt-views.ts";
 

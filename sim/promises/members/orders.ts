@@ -10,8 +10,9 @@ import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin
 import type { Row } from "../../../src/core/roster/row.ts";
 import { shareKey, type SimProcess } from "../../world/process.ts";
 import { mayHaveForgotten } from "../enrollment/ground-truth.ts";
-import { isDryRun, type SentRequest } from "../history.ts";
-import type { Audit, Judge, PromiseId, Scene } from "../judge.ts";
+import type { Audit, PromiseId, SentRequest } from "../../invariants/oracle.ts";
+import { isDryRun } from "../history.ts";
+import type { Judge, Scene } from "../judge.ts";
 import { barsOf, joinBars, type Bars } from "./bars.ts";
 import { asksFor, mayHaveHappened, missingEffects, rowIn } from "./effects.ts";
 import { isValidPattern, sharedHostname } from "./globs.ts";
@@ -155,8 +156,9 @@ export class OrdersJudge implements Judge {
     );
     if (revoked?.type !== "revoked" || !isFirst) return;
     const hasHeard = known.every((list) => list.counting("revoke").some(({ body }) => body.mint === mint));
-    if (revoked.invite.mode === "key-bound" && !hasHeard) this.#scene.excuse("invite-revocation-unheard", [to]);
-    else this.#scene.fail("P6", to, "has joined by an invite whose revocation was confirmed", "withdrawals");
+    const isUnheard = revoked.invite.mode === "key-bound" && !hasHeard;
+    if (this.#scene.judges("P6 the revocation of an invite was heard", !isUnheard, "invite-revocation-unheard", [to]))
+      this.#scene.fail("P6", to, "has joined by an invite whose revocation was confirmed", "withdrawals");
   }
 
   #look({ to, request }: SentRequest): BoltView[] {

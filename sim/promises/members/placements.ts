@@ -1,7 +1,7 @@
 /** What is known of the placement of each machine, from its own disk and from the replies that it got. */
 import { comparePlacements, isSamePlacement, type Placement } from "../../../src/core/fleet-model/placement.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
-import type { SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
 import type { Scene } from "../judge.ts";
 import { mayHaveHappened } from "./effects.ts";
 

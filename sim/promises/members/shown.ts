@@ -6,7 +6,8 @@
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import type { Body } from "../../../src/core/roster/row.ts";
 import type { SimProcess } from "../../world/process.ts";
-import type { Judge, PromiseId, Scene } from "../judge.ts";
+import type { PromiseId } from "../../invariants/oracle.ts";
+import type { Judge, Scene } from "../judge.ts";
 import { sharedHostname } from "./globs.ts";
 import { invitesNamed, wrongInInvites } from "./invites.ts";
 import type { MemberList } from "./member-list.ts";

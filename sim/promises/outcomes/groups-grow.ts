@@ -46,9 +46,10 @@ export function groupsGrow(scene: Scene): Judge {
       const span = { fromUs: nowUs - withinUs, toUs: nowUs };
       const isAble = !(["server", "member", "move"] as const).some((scope) => world.calm.had(scope, span));
       if (!scene.judges("O2 a new machine waits for a place", isAble)) return;
-      if (others.filter((one) => isLiving(one) || (!isKnownGone(one) && mayKeepItsPlace(one))).length >= most)
-        scene.excuse("dead-machine-keeps-place", [by, envoy]);
-      else scene.fail("O2", by, `keeps a new machine out of a group that has room; ${envoy.hostname}`);
+      const isFull =
+        others.filter((one) => isLiving(one) || (!isKnownGone(one) && mayKeepItsPlace(one))).length >= most;
+      if (scene.judges("O2 no dead machine keeps the place", !isFull, "dead-machine-keeps-place", [by, envoy]))
+        scene.fail("O2", by, `keeps a new machine out of a group that has room; ${envoy.hostname}`);
     },
   };
 }

@@ -6,7 +6,8 @@
 import type { AgentReply, AgentRequest, CheckIn } from "../../../src/core/fleet-model/agent.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { outcomeOf, type SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
+import { outcomeOf } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { isServed, type Served } from "../machines/exchange.ts";
 import { isMatch } from "../policy/catalog-twin.ts";

@@ -4,7 +4,8 @@
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { PauseReport } from "../../../src/core/protocol/pauses.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { isDryRun, outcomeOf, type History, type SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
+import { isDryRun, outcomeOf, type History } from "../history.ts";
 import type { Scene } from "../judge.ts";
 import { isMatch } from "../policy/catalog-twin.ts";
 

@@ -32,8 +32,8 @@ export function pausesInRolloutsJudge(scene: Scene, orders: Orders, ownHolds: Ow
       for (const [envoy, hold] of ownHolds.shown) {
         const isSilent = envoy.servedBy === null;
         if (!isSilent || !mustSpare(envoy, hold) || !isBlamedDuring(hold, envoy)) continue;
-        if (ownHolds.mayBeLost(hold)) scene.excuse("hold-not-stored", [hold.by, envoy]);
-        else scene.fail("R3", hold.by, `halts a rollout for the silence of ${envoy.hostname}, which is held`);
+        if (scene.judges("R3 a hold was stored", !ownHolds.mayBeLost(hold), "hold-not-stored", [hold.by, envoy]))
+          scene.fail("R3", hold.by, `halts a rollout for the silence of ${envoy.hostname}, which is held`);
       }
     },
   };

@@ -1,7 +1,8 @@
 /** Checks that freezes and holds show (P10). Once all is quiet, a bolt lists those in force, and `doctor` warns of them. */
 import type { SimProcess } from "../../world/process.ts";
 import { checksOf } from "../../world/doctor.ts";
-import type { Audit, Judge, Scene } from "../judge.ts";
+import type { Audit } from "../../invariants/oracle.ts";
+import type { Judge, Scene } from "../judge.ts";
 import { serverOf, spareUs } from "../policy/timeouts.ts";
 import type { Begun, Orders } from "./orders.ts";
 import type { OwnHolds } from "./own-holds.ts";

@@ -9,15 +9,16 @@ import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/age
 import type { Placement } from "../../../src/core/fleet-model/placement.ts";
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import type { Policy } from "../../../src/core/policy/policy.ts";
-import { resourceId } from "../../../src/core/policy/resource.ts";
+import { resourceId, type Resource } from "../../../src/core/policy/resource.ts";
 import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
+import type { LimitationId } from "../../invariants/gen/limitations.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import { authorsOf } from "../../world/authors.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import { stateOf } from "../../world/machine.ts";
 import type { SimProcess } from "../../world/process.ts";
-import type { SentRequest } from "../history.ts";
-import type { Audit, Judge, Scene } from "../judge.ts";
+import type { Audit, SentRequest } from "../../invariants/oracle.ts";
+import type { Judge, Scene } from "../judge.ts";
 import type { Ahead } from "./ahead.ts";
 import { appliedOn, fingerprintFor, isCatalogOf, isMatch, resourcesFor } from "./catalog-twin.ts";
 import { acceptsFrom } from "./last-word.ts";
@@ -224,11 +225,24 @@ export class Applied implements Judge {
       if (requests.some(({ request }) => request.type === "restore-accept" && !request.dryRun)) return;
       const knownUs = this.#scene.machines.of(envoy)?.firstPolicyUs ?? Infinity;
       const isOfSpanner = from.served.row !== null || from.isCarried === true;
-      if (rewinds.some(({ isTold, toUs }) => isTold !== true || toUs <= knownUs || isOfSpanner))
-        return this.#scene.excuse("version-of-other-spanner", [to.by, envoy]);
+      const mayNotKnow = rewinds.some(({ isTold, toUs }) => isTold !== true || toUs <= knownUs || isOfSpanner);
+      if (
+        !this.#scene.judges("P3 a restored bolt knows its spanner", !mayNotKnow, "version-of-other-spanner", [
+          to.by,
+          envoy,
+        ])
+      )
+        return;
     }
-    if (from.spanner !== to.spanner && to.by.build.isOldest && publications.contentOf(from.served.tree)?.plan)
-      return this.#scene.excuse("downgraded-server-founds", [to.by, envoy]);
+    const isRefounded =
+      from.spanner !== to.spanner && to.by.build.isOldest && publications.contentOf(from.served.tree)?.plan;
+    if (
+      !this.#scene.judges("P3 the oldest release has founded no spanner", !isRefounded, "downgraded-server-founds", [
+        to.by,
+        envoy,
+      ])
+    )
+      return;
     const promise = [from, to].some(({ served }) => publications.contentOf(served.tree)?.plan) ? "R4" : "P3";
     this.#scene.fail(
       promise,
@@ -294,18 +308,28 @@ export class Applied implements Judge {
     const isOn = (one: Policy | null): boolean => one === null || fingerprintFor(one, hostname) === machine.fingerprint;
     const [content = null] = [...kept.filter(isOn), ...kept];
     if (mayRefuse(authorsOf(this.#scene.world), envoy, content) || isOwnTakeBack(envoy, machine.fingerprint)) return;
+    const whyLacking = (resource: Resource): LimitationId | undefined => {
+      if (this.#ahead.mayKeep(envoy, server, audit)) return "machine-ahead";
+      if ("source" in resource && resource.source && this.#isLost(resource.source.digest, server, audit))
+        return "source-file-lost";
+      return !kept.some(isOn) && this.#publications.isBaseLost(server, peersOf(server, audit))
+        ? "base-lost"
+        : undefined;
+    };
     const failed = new Set<string>();
     for (const resource of content === null ? [] : appliedOn(content, hostname, machine.facts)) {
       const id = resourceId(resource);
       if (machine.isBroken(id) || resource.dependsOn.some((other) => failed.has(other))) failed.add(id);
       else if (machine.stateOf(id) === stateOf(resource)) {
         if (machine.suffers("fails", id)) failed.add(id);
-      } else if (this.#ahead.mayKeep(envoy, server, audit)) return this.#scene.excuse("machine-ahead", [server, envoy]);
-      else if ("source" in resource && resource.source && this.#isLost(resource.source.digest, server, audit))
-        return this.#scene.excuse("source-file-lost", [server, envoy]);
-      else if (!kept.some(isOn) && this.#publications.isBaseLost(server, peersOf(server, audit)))
-        return this.#scene.excuse("base-lost", [server, envoy]);
-      else return this.#scene.fail("P3", server, `${hostname} ends without the ${id} of version ${served.version}`);
+      } else {
+        const limitation = whyLacking(resource);
+        if (
+          this.#scene.judges("P3 a machine could get its policy", limitation === undefined, limitation, [server, envoy])
+        )
+          this.#scene.fail("P3", server, `${hostname} ends without the ${id} of version ${served.version}`);
+        return;
+      }
     }
   }
 

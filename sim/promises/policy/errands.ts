@@ -15,7 +15,7 @@ import { authorsOf } from "../../world/authors.ts";
 import { archiveOf } from "../../world/agent-upgrade.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
-import type { SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { catalogGap, isCatalogOf, leftOutCount, resourcesFor } from "./catalog-twin.ts";
 import { acceptsFrom } from "./last-word.ts";

@@ -6,7 +6,8 @@ import { filesOf } from "../../../src/core/policy/file-source.ts";
 import type { VersionReport } from "../../../src/core/protocol/policy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf } from "../history.ts";
-import type { Audit, Judge, Scene } from "../judge.ts";
+import type { Audit } from "../../invariants/oracle.ts";
+import type { Judge, Scene } from "../judge.ts";
 import { keptVersions, type Publication, type Publications } from "./publications.ts";
 import { hasSteps, spareUs } from "./timeouts.ts";
 

@@ -10,8 +10,9 @@ import type { Published } from "../../../src/core/protocol/policy.ts";
 import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
 import { authorsOf } from "../../world/authors.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { outcomeOf, type SentRequest } from "../history.ts";
-import type { Audit, Judge, Scene } from "../judge.ts";
+import type { Audit, SentRequest } from "../../invariants/oracle.ts";
+import { outcomeOf } from "../history.ts";
+import type { Judge, Scene } from "../judge.ts";
 import { peersOf, spareUs, watchedMax } from "./timeouts.ts";
 import { bytesOf, described, isPublishing, type Publication, type Publications } from "./publications.ts";
 
@@ -77,13 +78,26 @@ export class LastWord implements Judge {
       const other = first.status()?.policy ?? null;
       // A server that has joined keeps its own policy while the spanner has none.
       if ((other?.row ?? status.policy?.row ?? null) === null || other?.tree === status.policy?.tree) continue;
-      if (!peers.includes(first) && !peersOf(first, audit).includes(server))
-        this.#scene.excuse("sides-removed-each-other", [first, server]);
-      else if (this.#servesUndone(first, audit) || this.#servesUndone(server, audit))
-        this.#scene.excuse("undone-version-served", [first, server]);
-      else if (this.#hasLostUndone(first, audit) || this.#hasLostUndone(server, audit))
-        this.#scene.excuse("no-version-after-cut", [first, server]);
-      else this.#scene.fail("P2", server, `ends with another policy than ${first.name}`);
+      const areSevered = !peers.includes(first) && !peersOf(first, audit).includes(server);
+      if (
+        this.#scene.judges("P2 two bolts have not removed each other", !areSevered, "sides-removed-each-other", [
+          first,
+          server,
+        ]) &&
+        this.#scene.judges(
+          "P2 no bolt serves an undone version",
+          !this.#servesUndone(first, audit) && !this.#servesUndone(server, audit),
+          "undone-version-served",
+          [first, server],
+        ) &&
+        this.#scene.judges(
+          "P2 no cut has taken the last version",
+          !this.#hasLostUndone(first, audit) && !this.#hasLostUndone(server, audit),
+          "no-version-after-cut",
+          [first, server],
+        )
+      )
+        this.#scene.fail("P2", server, `ends with another policy than ${first.name}`);
     }
   }
 

@@ -15,7 +15,8 @@ import type { Published } from "../../../src/core/protocol/policy.ts";
 import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isBefore030 } from "../../world/release-names.ts";
-import { outcomeOf, type SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
+import { outcomeOf } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { defaultPlan } from "../../../src/core/policy/plan.ts";
 

@@ -10,7 +10,8 @@ import { pushLimits, type PushAnswer, type PushRequest, type PushSelection } fro
 import type { AgentAct } from "../../world/context.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { outcomeOf, type SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
+import { outcomeOf } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { followedMax } from "../machines/record.ts";
 import { isMatch } from "./catalog-twin.ts";
@@ -143,9 +144,12 @@ export class Pushes implements Judge {
     if (isBusy || envoy.freeFromUs() > world.loop.nowUs) owed.busyUs = world.loop.nowUs;
     if (world.loop.nowUs <= owed.busyUs + soonUs) return true;
     if (checkIn === "served") {
-      if (this.#mayBeLost(owed)) this.#scene.excuse("push-lost", [envoy]);
-      else if (this.#mayBeAtFormerBolt(owed)) this.#scene.excuse("counted-twice", [envoy]);
-      else
+      if (
+        this.#scene.judges("P2 no fault has lost a push", !this.#mayBeLost(owed), "push-lost", [envoy]) &&
+        this.#scene.judges("P2 a pushed machine is at its bolt", !this.#mayBeAtFormerBolt(owed), "counted-twice", [
+          envoy,
+        ])
+      )
         this.#scene.fail(
           "P2",
           sent.to,

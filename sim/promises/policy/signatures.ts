@@ -14,8 +14,9 @@ import { authorsOf, type SignedState, type SimAuthors, type WrittenRelease } fro
 import type { AgentAct } from "../../world/context.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { outcomeOf, type SentRequest } from "../history.ts";
-import type { Audit, Judge, Scene } from "../judge.ts";
+import type { Audit, SentRequest } from "../../invariants/oracle.ts";
+import { outcomeOf } from "../history.ts";
+import type { Judge, Scene } from "../judge.ts";
 import { followedMax } from "../machines/record.ts";
 import type { Ahead } from "./ahead.ts";
 import { isCatalogOf, isMatch, resourcesFor } from "./catalog-twin.ts";
@@ -144,10 +145,21 @@ export class Signatures implements Judge {
       // A bolt with `policy.accept` may have an older base than the bolt that the machine came from.
       const bases = server.config.policyAccept === null ? null : this.#publications.basesAt(server);
       if (bases?.some((base) => mayRefuse(this.#authors, envoy, base))) continue;
-      if (this.#ahead.mayKeep(envoy, server, audit)) this.#scene.excuse("machine-ahead", [server, envoy]);
-      else if (this.#publications.isBaseLost(server, peersOf(server, audit)))
-        this.#scene.excuse("base-lost", [server, envoy]);
-      else this.#scene.fail("P3", server, `${envoy.hostname} ends without the live list and release`);
+      if (
+        this.#scene.judges(
+          "P3 a machine is not ahead of its bolt",
+          !this.#ahead.mayKeep(envoy, server, audit),
+          "machine-ahead",
+          [server, envoy],
+        ) &&
+        this.#scene.judges(
+          "P3 some bolt has the base",
+          !this.#publications.isBaseLost(server, peersOf(server, audit)),
+          "base-lost",
+          [server, envoy],
+        )
+      )
+        this.#scene.fail("P3", server, `${envoy.hostname} ends without the live list and release`);
     }
   }
 

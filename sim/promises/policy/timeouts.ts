@@ -3,7 +3,8 @@ import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { History } from "../history.ts";
-import type { Audit, Scene } from "../judge.ts";
+import type { Audit } from "../../invariants/oracle.ts";
+import type { Scene } from "../judge.ts";
 
 /** The longest run of a simulated machine, with some room. */
 export const runUs = 3_000_000;

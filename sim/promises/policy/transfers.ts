@@ -18,7 +18,7 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { Cargo, Flow } from "../../world/lines.ts";
 import type { Line } from "../../world/link-conditions.ts";
 import type { SimProcess } from "../../world/process.ts";
-import type { SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { acceptsFrom } from "./last-word.ts";
 import type { Publication, Publications } from "./publications.ts";

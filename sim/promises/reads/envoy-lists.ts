@@ -229,7 +229,7 @@ function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"envoys", "envoys">>
     const times = listed.get(place.envoy)?.length ?? 0;
     if (times > 1 && (isPlain ? machine.hostnames.size === 1 : isSettled(evidence, standing, view)))
       fail(`has ${place.hostname} twice`);
-    else if (times > 1) evidence.scene.excuse("listed-twice", [machine.agent]);
+    else evidence.scene.judges("P5 no move lists a machine twice", times <= 1, "listed-twice", [machine.agent]);
     const isAfterStart = (offset ?? 0) === 0 || (first !== undefined && compare(first, place) <= 0);
     const isBeforeEnd = last === null || (last !== undefined && compare(place, last) <= 0);
     const isDue = isAfterStart && isBeforeEnd && fitsFilter(filter, factsIn(view, standing)) === true;
@@ -311,14 +311,14 @@ function judgeRow(evidence: Evidence, row: EnvoyReport, view: View, isMerged: bo
   if (health !== null && (row.status !== health.status || row.drift !== (health.drift ?? row.drift)))
     fail("P4", `as ${row.status} with drift ${row.drift}, which its runs were not`);
   const standing = standingIn(evidence, machine, view);
-  if (row.moving !== undefined && mayBePromised(evidence, machine, view))
-    scene.excuse("interrupted-move", [machine.agent]);
+  const isInterrupted = row.moving !== undefined && mayBePromised(evidence, machine, view);
+  scene.judges("P5 no move was interrupted", !isInterrupted, "interrupted-move", [machine.agent]);
   if (standing === null || isOutranked(standing)) return;
   const { session, run, status, drift, reachability } = standing;
   if (!isSamePlacement(session.placement, { ...row, owner: row.bolt })) {
-    if (isMerged ? machine.hostnames.size === 1 : isSettled(evidence, standing, view))
+    const hasSettled = isMerged ? machine.hostnames.size === 1 : isSettled(evidence, standing, view);
+    if (scene.judges("P5 the placement of a machine has settled", hasSettled, "listed-twice", [machine.agent]))
       fail("P5", `at ${row.boltName}, under another placement than ${session.server.name} serves`);
-    else scene.excuse("listed-twice", [machine.agent]);
     return;
   }
   if (row.hostname !== session.hostname || row.boltName !== view.names.get(row.bolt)) fail("P5", "under a wrong name");

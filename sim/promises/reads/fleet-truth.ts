@@ -9,7 +9,8 @@ import type { AppliedRun, Drift, EnvoyStatus, Run } from "../../../src/core/flee
 import type { EnvoyFilter, EnvoyReport } from "../../../src/core/protocol/envoys.ts";
 import { earlierReleaseOf } from "../../scenario/releases.ts";
 import { epochMs } from "../../world/clock.ts";
-import { outcomeOf, type SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
+import { outcomeOf } from "../history.ts";
 import type { Scene } from "../judge.ts";
 import { boltsOf, mayHaveStopped, type Acknowledged, type KeyHistory, type Session } from "../machines/key-history.ts";
 import { fitsFacts, sureFacts } from "./machine-facts.ts";
@@ -267,10 +268,9 @@ export function mayLinger({ scene, calm }: Evidence, machine: KeyHistory, span: 
   const hasOldImage = scene.struck.excuses("agent image", [agent], past);
   const fence = agent.placement()?.fence ?? Infinity;
   const isAwaitedAbove = (): boolean => offeredTo.size > 0 && sessions.some(({ placement }) => placement.fence > fence);
-  if (hasOldImage && isAwaitedAbove()) {
-    scene.excuse("restored-while-moving", [agent]);
+  const isRestoredInMove = hasOldImage && isAwaitedAbove();
+  if (!scene.judges("P5 no machine was restored while it moved", !isRestoredInMove, "restored-while-moving", [agent]))
     return true;
-  }
   if (calm.holds(span, "members")) return false;
   const wasRestored = scene.history.hasRewoundSince(knownUs) || hasOldImage;
   return wasRestored || sessions.some(({ placement }) => placement.fence > 0);

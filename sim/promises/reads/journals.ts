@@ -11,7 +11,7 @@ import type { JournalEntry } from "../../../src/core/protocol/journal.ts";
 import { recordsOn } from "../../scenario/journal-tampering.ts";
 import { simulatedOrder } from "../../world/order-words.ts";
 import type { SimProcess } from "../../world/process.ts";
-import type { SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
 import type { Scene } from "../judge.ts";
 import type { Evidence } from "./fleet-truth.ts";
 import { fitsRequest, judgeSurvivors, witnessedUs, type Due, type Page } from "./kept-journals.ts";
@@ -380,8 +380,9 @@ export class JournalJudge {
       if (length < 0 && !isWhole(server)) fail(`calls the torn journal of ${name} intact`);
       if (complete && members.includes(bolt) && this.#lostWhatWasWitnessed(evidence, server, reading)) {
         const isAlone = members.every((id) => id === bolt || (isCopy(id) && this.#wasDeclaredDead(id)));
-        if (isAlone && witnesses.length === 0) this.#scene.excuse("witnesses-dead", [server]);
-        else fail(`calls the journal of ${name} intact, which has lost entries`);
+        const areAllDead = isAlone && witnesses.length === 0;
+        if (this.#scene.judges("P9 a witness is alive", !areAllDead, "witnesses-dead", [server]))
+          fail(`calls the journal of ${name} intact, which has lost entries`);
       }
       const vouching = witnesses.filter(({ seq }) => seq === head?.seq).length;
       const isOld = (entriesOn(server).at(-1)?.wallMs ?? 0) < server.clock.wallMs(reading.fromUs - witnessedUs);

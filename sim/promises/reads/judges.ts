@@ -5,8 +5,8 @@
  */
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import type { SimProcess } from "../../world/process.ts";
-import type { SentRequest } from "../history.ts";
-import type { Audit, Judge, Scene } from "../judge.ts";
+import type { Audit, SentRequest } from "../../invariants/oracle.ts";
+import type { Judge, Scene } from "../judge.ts";
 import { judgeEnvoyReadings } from "./envoy-lists.ts";
 import { judgeFailureReadings } from "./failures.ts";
 import { JournalJudge } from "./journals.ts";

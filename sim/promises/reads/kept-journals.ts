@@ -90,8 +90,9 @@ export function judgeSurvivors(
     if (isLive(server)) {
       // Other judges look at a journal that is read itself, unless it has lost the entry.
       if (!scene.history.hasForgotten(server, atUs, fromUs) || isTampered(server)) continue;
-      if (keepers.length > 0 && hasSettled(evidence, server, first)) fail("lacks an order that a restore took from");
-      else scene.excuse("journal-entries-lost", [server]);
+      const areKept = keepers.length > 0 && hasSettled(evidence, server, first);
+      if (scene.judges("P9 a peer has kept lost entries", areKept, "journal-entries-lost", [server]))
+        fail("lacks an order that a restore took from");
     } else if (keepers.length > 0 && isOfOneLife(evidence, server, isTampered)) {
       fail(`lacks an order that ${keepers[0]?.name} has witnessed of`);
     } else if (due.linked.includes(asked.id) && !wasRewound(evidence, asked)) {

@@ -9,7 +9,8 @@ import type { Policy } from "../../../src/core/policy/policy.ts";
 
 import { allEnvoys, type EnvoyReport } from "../../../src/core/protocol/envoys.ts";
 import type { SimProcess } from "../../world/process.ts";
-import type { Audit, Scene } from "../judge.ts";
+import type { Audit } from "../../invariants/oracle.ts";
+import type { Scene } from "../judge.ts";
 import { fingerprintFor } from "../policy/catalog-twin.ts";
 import type { Reading } from "./readings.ts";
 

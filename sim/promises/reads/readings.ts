@@ -5,7 +5,8 @@ import type { Policy } from "../../../src/core/policy/policy.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Span } from "../../world/calm.ts";
-import type { Assertion, Scene } from "../judge.ts";
+import type { Assertion } from "../../invariants/oracle.ts";
+import type { Scene } from "../judge.ts";
 
 export type RequestOf<Type extends AdminRequest["type"]> = Extract<AdminRequest, { type: Type }>;
 export type AnswerOf<Type extends AdminAnswer["type"]> = Extract<AdminAnswer, { type: Type }>;

@@ -4,7 +4,7 @@
  */
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { SimProcess } from "../../world/process.ts";
-import type { SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
 import { mayLinger, whereaboutsOf, wasTakenOut, type Evidence } from "./fleet-truth.ts";
 import type { KeyHistory } from "../machines/key-history.ts";
 import { judgesInCalm, readingsOf, type Reading } from "./readings.ts";

@@ -84,13 +84,13 @@ function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"runs", "runs">>): v
     const made = machine?.made.filter(({ startedMs }) => startedMs === run?.startedMs).length ?? Infinity;
     if (made > others.length || !evidence.scene.machines.hasAllRuns()) continue;
     const numbers = new Set([run, ...others].map((one) => one?.number));
-    if (
+    const isRepeated =
       numbers.size > others.length &&
       machine !== undefined &&
-      evidence.scene.struck.excuses("agent image", [machine.agent])
-    )
-      evidence.scene.excuse("run-reported-again", [machine.agent]);
-    else fail(`has a run of ${machine?.agent.hostname} twice`);
+      evidence.scene.struck.excuses("agent image", [machine.agent]);
+    const concerned = machine === undefined ? [] : [machine.agent];
+    if (evidence.scene.judges("P4 no old image has reported a run again", !isRepeated, "run-reported-again", concerned))
+      fail(`has a run of ${machine?.agent.hostname} twice`);
   }
   const last = lastOf(walk).answer.next === null ? null : runs.at(-1);
   const lacking = dueRuns(evidence, request.query, walk).find(
@@ -130,10 +130,24 @@ function dueRuns(evidence: Evidence, choice: Choice, answers: Walk<Sourced>): Po
       const isRead = (one: Sourced): boolean =>
         cameAlong(evidence, machine, taken, one) || hasSource(evidence, taken, one);
       if (leftUs <= 0 || !answers.every(isRead)) continue;
-      if (wasReplaced(evidence, machine, taken)) evidence.scene.excuse("run-reported-again", [machine.agent]);
-      else if (hasRotted(evidence, envoy, run)) evidence.scene.excuse("damaged-run-left-out", [machine.agent]);
-      else if (mayLookOlder(evidence, taken, leftUs, span)) evidence.scene.excuse("run-expires-early", [machine.agent]);
-      else due.push({ envoy, startedMs: run.startedMs, number: run.number });
+      if (
+        evidence.scene.judges(
+          "P4 no old image has reported a run again",
+          !wasReplaced(evidence, machine, taken),
+          "run-reported-again",
+          [machine.agent],
+        ) &&
+        evidence.scene.judges("P4 a run has not rotted", !hasRotted(evidence, envoy, run), "damaged-run-left-out", [
+          machine.agent,
+        ]) &&
+        evidence.scene.judges(
+          "P4 no clock makes a run look older",
+          !mayLookOlder(evidence, taken, leftUs, span),
+          "run-expires-early",
+          [machine.agent],
+        )
+      )
+        due.push({ envoy, startedMs: run.startedMs, number: run.number });
     }
   }
   return due;
@@ -238,13 +252,14 @@ function hasSource(evidence: Evidence, taken: Acknowledged, { answer, request, f
   const source = answer.bolts.find(({ bolt }) => bolt === server.id);
   if (source?.source === "missing" || scene.world.hasTwin(server.id)) return false;
   const isLost = source === undefined || [fromUs, toUs].some((one) => scene.history.hasForgotten(server, atUs, one));
-  if (isLost && (request.bolt ?? null) === null) scene.excuse("runs-lost-with-bolt", [server]);
+  const isUntold = isLost && (request.bolt ?? null) === null;
+  scene.judges("P4 no runs were lost with a bolt", !isUntold, "runs-lost-with-bolt", [server]);
   if (isLost) return false;
   if (source.source === "live") return true;
   if (!isCopyKept(evidence, server)) return false;
   const marginUs = fromUs - 1_000 * (source.ageMs ?? 0) - 5_000_000 - atUs;
   if (isSynced || marginUs > clockSpreadUs(evidence, toUs)) return true;
-  if (marginUs > 0) scene.excuse("run-aged-by-other-clock", [server]);
+  scene.judges("P4 no other clock has aged a run", marginUs <= 0, "run-aged-by-other-clock", [server]);
   return false;
 }
 

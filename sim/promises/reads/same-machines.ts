@@ -7,7 +7,7 @@ import { listedByBolt } from "../../../src/adapters/status/unserved-json.ts";
 import { isEnrolling } from "../../../src/core/fleet-model/record.ts";
 import { allEnvoys, firstPageRequest, type EnvoyReport } from "../../../src/core/protocol/envoys.ts";
 import type { SimProcess } from "../../world/process.ts";
-import type { Audit } from "../judge.ts";
+import type { Audit } from "../../invariants/oracle.ts";
 import { takeOutsOf, type Evidence } from "./fleet-truth.ts";
 import { boltsOf } from "../machines/key-history.ts";
 import { encodePolicy } from "../../../src/core/policy/codec.ts";
@@ -142,8 +142,9 @@ function judgeSums(evidence: Evidence, server: SimProcess, rows: readonly EnvoyR
   const mayBeLost = seats > due && seats <= counted.length && scene.world.calm.had("server");
   if (isRight || mayBeLost || (license.mode !== "local" && (isCapped || hasLostBolt))) return;
   const forgotten = rows.filter((row) => hasForgotten(evidence, server, row)).length;
-  if (seats < due && seats + forgotten >= due) scene.excuse("silent-machine-forgotten", [server]);
-  else scene.fail("P6", server, `counts ${seats} seats against its license, and lists ${due} machines`);
+  const areForgotten = seats < due && seats + forgotten >= due;
+  if (scene.judges("P6 no restore has lost a seat", !areForgotten, "silent-machine-forgotten", [server]))
+    scene.fail("P6", server, `counts ${seats} seats against its license, and lists ${due} machines`);
 }
 
 /** Whether a machine is still on its way to a server, and a restore of that server has undone the hand-over. */

@@ -2,7 +2,8 @@
 import type { Hostname } from "../../../src/core/pattern/hostname.ts";
 import type { EntryReport, JournalListRequest } from "../../../src/core/protocol/journal.ts";
 import type { SimProcess } from "../../world/process.ts";
-import type { Audit, Judge, Scene } from "../judge.ts";
+import type { Audit } from "../../invariants/oracle.ts";
+import type { Judge, Scene } from "../judge.ts";
 import { isValidPattern } from "../members/globs.ts";
 import { isMatch } from "../policy/catalog-twin.ts";
 

@@ -2,7 +2,7 @@
  * Judges the order that ends a person's sign-ins: each other member has ended them, or the answer says that it has not.
  */
 import type { SimProcess } from "../../world/process.ts";
-import type { SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
 import type { Judge, Scene } from "../judge.ts";
 
 export function signOutJudge(scene: Scene): Judge {

@@ -10,7 +10,7 @@ import type { StatusReport } from "../../../src/core/protocol/status.ts";
 import { checksOf } from "../../world/doctor.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf } from "../history.ts";
-import type { Audit } from "../judge.ts";
+import type { Audit } from "../../invariants/oracle.ts";
 import { takeOutsOf, type Evidence } from "./fleet-truth.ts";
 import { boltsOf, type KeyHistory, type Session } from "../machines/key-history.ts";
 import type { Span } from "../../world/calm.ts";
@@ -135,8 +135,8 @@ function judgeLeft(
   if (row === undefined && !isExpected) {
     const mayHaveExpired = scene.world.loop.nowUs - session.toUs > (server.config.forgetAfterUs ?? usualForgetAfter);
     if (machine.agent.isEphemeral && (mayHaveExpired || machine.agent.mayBeForgotten())) return;
-    if (observers.length === 0) scene.excuse("machine-in-no-copy", [machine.agent]);
-    else scene.fail("P5", server, `has lost sight of ${hostname}, which nobody has removed`);
+    if (scene.judges("P5 some copy has a machine", observers.length !== 0, "machine-in-no-copy", [machine.agent]))
+      scene.fail("P5", server, `has lost sight of ${hostname}, which nobody has removed`);
   }
   if (row?.bolt === session.server.id && !words.includes(row.unserved ?? ""))
     scene.fail("P5", server, `lists ${hostname} at a bolt that is gone as ${row.unserved ?? "served"}`);

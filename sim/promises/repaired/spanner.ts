@@ -99,10 +99,17 @@ export class Spanner {
   #whyNotServed(envoy: SimEnvoy, row: EnvoyReport | undefined): string | null {
     const hostname = enrolledAs(envoy);
     if (row === undefined) return `lacks ${hostname}`;
-    if (row.moving !== undefined && (envoy.hasForgottenAdoption || this.scene.world.hasTwin(row.moving.from))) {
-      this.scene.excuse(envoy.hasForgottenAdoption ? "restored-while-moving" : "clone-began-move", [envoy]);
+    const isInterrupted =
+      row.moving !== undefined && (envoy.hasForgottenAdoption || this.scene.world.hasTwin(row.moving.from));
+    if (
+      !this.scene.judges(
+        "P11 no restore or clone has interrupted a move",
+        !isInterrupted,
+        envoy.hasForgottenAdoption ? "restored-while-moving" : "clone-began-move",
+        [envoy],
+      )
+    )
       return null;
-    }
     if (row.hostname !== hostname) return `has ${hostname} as ${row.hostname}`;
     const server = this.serverOf(envoy);
     if (row.bolt !== server?.id) return `has ${hostname} at ${row.boltName}, and ${server?.name ?? "nobody"} serves it`;
@@ -116,9 +123,9 @@ export class Spanner {
     const isSilent = !envoy.isUp() || envoy.isCutOff();
     if (row !== undefined) {
       if (!isSilent && envoy.refusal === envoyTakenOut) {
-        if (row.unserved === undefined || knowsRemoval(this.scene.world.processes, envoy.id))
+        const isKnown = row.unserved === undefined || knowsRemoval(this.scene.world.processes, envoy.id);
+        if (this.scene.judges("P11 no fault has lost a removal", isKnown, "order-not-passed-on", [envoy]))
           return `has ${hostname}, which is refused as removed`;
-        this.scene.excuse("order-not-passed-on", [envoy]);
       }
       const isOnline = row.reachability === "online" && row.unserved === undefined && row.moving === undefined;
       return isOnline && isSilent ? `has ${hostname} as online, and it is off` : null;
@@ -132,8 +139,14 @@ export class Spanner {
     });
     if (!isSilent || owner === undefined || mayBeRemoved || envoy.mayBeForgotten()) return null;
     const mayBeForgotten = history.hasRewoundSince(0, [owner]) || this.scene.world.hasTwin(owner.id);
-    if (!mayBeForgotten || hasGotBack(owner, envoy.id)) return `lacks ${hostname}, which is off`;
-    this.scene.excuse("silent-machine-forgotten", [owner, envoy]);
+    const mustKnow = !mayBeForgotten || hasGotBack(owner, envoy.id);
+    if (
+      this.scene.judges("P11 no restore has lost a silent machine", mustKnow, "silent-machine-forgotten", [
+        owner,
+        envoy,
+      ])
+    )
+      return `lacks ${hostname}, which is off`;
     return null;
   }
 }

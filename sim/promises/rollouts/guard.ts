@@ -272,8 +272,13 @@ export class Guards implements Judge {
     const triedUs =
       Math.min(heardUs > back.atUs ? heardUs : Infinity, this.#environment.nowUs) - Math.max(back.atUs, startedUs);
     const mostUs = Math.min(Math.max(spell.rollout.guardUs, toldUs), trialUsMax) + 2 * this.#roundUs();
-    if (triedUs > mostUs + 2 * this.#scene.scenario.bolts.checkin) fail("for an outage that outlasted its trial");
-    else this.#scene.excuse("outage-blamed-on-version", [machine.envoy]);
+    const hasOutlasted = triedUs > mostUs + 2 * this.#scene.scenario.bolts.checkin;
+    if (
+      this.#scene.judges("R4 an outage has outlasted the trial", hasOutlasted, "outage-blamed-on-version", [
+        machine.envoy,
+      ])
+    )
+      fail("for an outage that outlasted its trial");
   }
 
   #judgeRemains(machine: MachineHistory, spell: Spell): void {

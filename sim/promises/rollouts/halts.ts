@@ -7,7 +7,8 @@ import { problemsOf } from "../../../src/adapters/status/finding.ts";
 import type { HaltReport } from "../../../src/core/protocol/rollouts.ts";
 import { checksOf } from "../../world/doctor.ts";
 import type { SimProcess } from "../../world/process.ts";
-import type { Audit, Scene } from "../judge.ts";
+import type { Audit } from "../../invariants/oracle.ts";
+import type { Scene } from "../judge.ts";
 import { signedPauseUs } from "../policy/timeouts.ts";
 import type { Publications } from "../policy/publications.ts";
 import type { Environment } from "../trouble/environment.ts";
@@ -200,8 +201,9 @@ export class Halts implements RolloutJudge {
     const fingerprint = rollout.fingerprintFor(machine) ?? "";
     if (rollout.changes(machine) === false) return "it does not change";
     if (why === "failed" && rollout.wasFailing(machine) === true && rollout.hasOnlyOldFailures(machine)) {
-      if (rollout.opened <= rollout.lastWave || rollout.halts.size < 2) return "was failing before";
-      this.#scene.excuse("earlier-failure-forgotten", [envoy]);
+      const isRemembered = rollout.opened <= rollout.lastWave || rollout.halts.size < 2;
+      if (this.#scene.judges("R3 an earlier failure is remembered", isRemembered, "earlier-failure-forgotten", [envoy]))
+        return "was failing before";
     }
     // A machine that falls silent on an unfinished version counts against the next, if that came before anybody knew.
     const hadUnfinished = [...deliveries.values()].some(

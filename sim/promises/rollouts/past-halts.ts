@@ -10,7 +10,7 @@ import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { Published } from "../../../src/core/protocol/policy.ts";
 import { thisBuild } from "../../world/build.ts";
 import { stateOf } from "../../world/machine.ts";
-import type { SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { fingerprintFor, isMatch, resourcesFor } from "../policy/catalog-twin.ts";
 import type { Publications } from "../policy/publications.ts";

@@ -115,13 +115,22 @@ export class Progress implements RolloutJudge {
       const served = this.#scene.machines.named(hostname)?.service?.by.status()?.policy;
       return served !== undefined && (served === null || keyOf(served) !== keyOf(rollout.served));
     };
-    if (lapsed?.hostnames.some(isElsewhere) === true)
-      this.#scene.excuse("served-another-version", [server, ...lapsed.hostnames.filter(isElsewhere)]);
-    else if (lapsed !== undefined) fail("R3", ` for the silence of ${lapsed.hostnames[0]}, which is heard well`);
-    else if (near !== undefined && this.#hasIgnoredSkip(server, near.id, rollout))
-      this.#scene.excuse("skip-ignored", [server]);
-    else if (near !== undefined) fail("R2", ` for ${near.name}, which runs and is in reach`);
-    else if (fit !== undefined) fail("R3", ` for the canary ${fit}, which is well`);
+    if (lapsed !== undefined) {
+      const elsewhere = lapsed.hostnames.filter(isElsewhere);
+      if (
+        this.#scene.judges(
+          "R3 a silent machine is served the same version",
+          elsewhere.length === 0,
+          "served-another-version",
+          [server, ...elsewhere],
+        )
+      )
+        fail("R3", ` for the silence of ${lapsed.hostnames[0]}, which is heard well`);
+    } else if (near !== undefined) {
+      const isIgnored = this.#hasIgnoredSkip(server, near.id, rollout);
+      if (this.#scene.judges("R2 no skip was ignored", !isIgnored, "skip-ignored", [server]))
+        fail("R2", ` for ${near.name}, which runs and is in reach`);
+    } else if (fit !== undefined) fail("R3", ` for the canary ${fit}, which is well`);
     else if (prompt !== undefined) fail("R3", ` for the run of ${prompt}, which has ended`);
     else if (thawed !== undefined) fail("R2", ` for a freeze on ${thawed.name}, which shows none`);
     else if (sound !== undefined) fail("R2", ` for a trouble of ${sound.name}, whose checks show none`);

@@ -1,7 +1,7 @@
 /** Measures how far bad versions got: the machines that each harmed before an operator told it to go on. */
 import { resourcesFor } from "../policy/catalog-twin.ts";
 import { keyOf } from "../policy/publications.ts";
-import type { Reach } from "../judge.ts";
+import type { Reach } from "../../invariants/oracle.ts";
 import type { MachineRecord } from "../machines/record.ts";
 import type { Rollout } from "./rollout.ts";
 

@@ -69,8 +69,15 @@ export class Waves implements RolloutJudge {
         if (isCanary && !this.#hasRun(rollout, machine) && !rollout.mayBeExcused(machine))
           fail("R3", `its canary ${machine.hostname} has not run it`);
         else if (this.#isPassedBy(rollout, machine) && !rollout.mayBePaused(machine)) {
-          if (this.#hasClone(machine.service?.by)) this.#scene.excuse("clone-passes-wave", [machine.envoy]);
-          else fail("R1", `${machine.hostname} was online and has not got it`);
+          if (
+            this.#scene.judges(
+              "R1 the bolt of a machine has no clone",
+              !this.#hasClone(machine.service?.by),
+              "clone-passes-wave",
+              [machine.envoy],
+            )
+          )
+            fail("R1", `${machine.hostname} was online and has not got it`);
         }
         continue;
       }
@@ -81,7 +88,8 @@ export class Waves implements RolloutJudge {
       // A latecomer counts against the tolerance of its own wave.
       const wave = isCanary ? turn : (rollout.waveOf(machine) ?? turn);
       if (excuse === null) append(troubles, wave, `${machine.hostname} of wave ${turn} ${why}`);
-      else if (excuse !== "ordered") this.#scene.excuse(excuse, [machine.envoy]);
+      else if (excuse !== "ordered")
+        this.#scene.judges("R1 a wave has watched its machine", false, excuse, [machine.envoy]);
     }
     for (const [wave, [first, ...more]] of troubles)
       if (more.length >= rollout.tolerated(wave)) fail("R1", `${first}${more.length > 0 ? ", like others" : ""}`);

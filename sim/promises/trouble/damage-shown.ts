@@ -6,7 +6,7 @@ import type { Input } from "../../../src/core/bolt/machine.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import { epochMs } from "../../world/clock.ts";
 import type { SimProcess } from "../../world/process.ts";
-import type { SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
 import type { Scene } from "../judge.ts";
 import { expectCheck, expectNoCheck, type Look } from "./look.ts";
 

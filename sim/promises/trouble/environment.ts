@@ -9,8 +9,9 @@ import type { Fault } from "../../scenario/fault-forms.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import { longestWayUs } from "../../scenario/network-forms.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { outcomeOf, type SentRequest } from "../history.ts";
-import type { Assertion, Scene } from "../judge.ts";
+import type { Assertion, SentRequest } from "../../invariants/oracle.ts";
+import { outcomeOf } from "../history.ts";
+import type { Scene } from "../judge.ts";
 import type { Calm } from "../../world/calm.ts";
 import type { FaultLog } from "../fault-log.ts";
 

@@ -6,7 +6,8 @@ import type { StatusReport } from "../../../src/core/protocol/status.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { mayHaveForgotten } from "../enrollment/ground-truth.ts";
 import { mayBeInherited } from "../enrollment/kept-tokens.ts";
-import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
+import { isDryRun, outcomeOf } from "../history.ts";
 import type { Scene } from "../judge.ts";
 
 /** `unsure`: an order got no answer, or the bolt need not have heard of it. */

@@ -4,7 +4,7 @@
  */
 import type { Finding } from "../../../src/adapters/status/finding.ts";
 import { isEphemeralPattern, withoutTag } from "../../../src/core/pattern/ephemeral.ts";
-import type { SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
 import type { Scene } from "../judge.ts";
 import { groupProspects } from "./group-prospects.ts";
 import type { Look } from "./look.ts";

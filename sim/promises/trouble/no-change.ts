@@ -8,11 +8,13 @@ import { errorOf } from "../../../src/core/kernel/errors/catalog.ts";
 import { receivedCode, type Refusal } from "../../../src/core/kernel/refusal.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { StatusReport } from "../../../src/core/protocol/status.ts";
+import type { LimitationId } from "../../invariants/gen/limitations.ts";
 import type { Concern } from "../../invariants/violation.ts";
 import { areEqual } from "../../world/equality.ts";
 import { dryRunOf, orderIn } from "../../world/orders.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { isDryRun, outcomeOf, type SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
+import { isDryRun, outcomeOf } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { Consequences, keptOffer } from "./consequences.ts";
 
@@ -110,7 +112,8 @@ export class NoChange implements Judge {
     }
     if ("dryRun" in answer && answer.dryRun) this.#fail(order, "was no dry run, and its answer says that it was");
     this.#judgeChange(order);
-    if (order.hasLeftOffer && outcomeOf(sent) === "refused") this.#scene.excuse("offer-left", [sent.to]);
+    const leavesOffer = order.hasLeftOffer && outcomeOf(sent) === "refused";
+    this.#scene.judges("P1 a refused order has left no offer", !leavesOffer, "offer-left", [sent.to]);
     const isForeseen = answer.type === "refused" && answer.refusal.code === order.knownRefusal && !order.isDisturbed;
     if (isForeseen && order.preview !== null && order.preview.type !== "refused")
       this.#fail(order, `is refused with ${order.knownRefusal}, which its dry run knew and did not say`);
@@ -118,27 +121,25 @@ export class NoChange implements Judge {
       order.isDisturbed ||= sent.to.status()?.rows !== order.rowsAtLeave;
     const difference = order.preview === null || order.isDisturbed ? null : differenceOf(order.preview, answer);
     if (difference === null) return;
-    if (answer.type === "refused" && order.hasAskedReceiver) this.#scene.excuse("dry-run-asks-no-target", [sent.to]);
-    else if (
-      answer.type === "refused" &&
-      "sent" in sent.request &&
-      sent.request.sent !== undefined &&
-      ofSignatures.has(answer.refusal.code)
-    )
-      this.#scene.excuse("dry-run-unsigned", [sent.to]);
-    else if (
-      answer.type === "refused"
-        ? order.hasAskedElder
-        : order.hasAskedMembers && /^in removed\.(?:cut|by|waiting)/u.test(difference)
-    )
-      this.#scene.excuse("dry-run-of-removal", [sent.to]);
-    else if (difference === "in removed.waiting" && this.#bringsBack(sent))
-      this.#scene.excuse("dry-run-of-removal", [sent.to]);
-    else if (order.preview?.type === "removals-undone" && wordOf(answer) === "CUT_INVALID" && !this.#isRemoved(sent))
-      this.#scene.excuse("dry-run-of-removal", [sent.to]);
-    else if ([order.preview, answer].some(isHeardByOther) && (sent.to.outline()?.links.size ?? 0) > 2)
-      this.#scene.excuse("dry-run-other-witnesses", [sent.to]);
-    else this.#fail(order, `answers otherwise than its dry run: ${difference}`);
+    const limitation = this.#whyUnforeseen(order, sent, answer, difference);
+    if (this.#scene.judges("P1 a dry run could know the answer", limitation === undefined, limitation, [sent.to]))
+      this.#fail(order, `answers otherwise than its dry run: ${difference}`);
+  }
+
+  /** The known limitation by which the dry run of an order could not know its answer, if there is one. */
+  #whyUnforeseen(order: Order, sent: SentRequest, answer: AdminAnswer, difference: string): LimitationId | undefined {
+    if (answer.type === "refused") {
+      const isSigned = "sent" in sent.request && sent.request.sent !== undefined;
+      if (order.hasAskedReceiver) return "dry-run-asks-no-target";
+      if (isSigned && ofSignatures.has(answer.refusal.code)) return "dry-run-unsigned";
+      if (order.hasAskedElder) return "dry-run-of-removal";
+    } else if (order.hasAskedMembers && /^in removed\.(?:cut|by|waiting)/u.test(difference))
+      return "dry-run-of-removal";
+    if (difference === "in removed.waiting" && this.#bringsBack(sent)) return "dry-run-of-removal";
+    if (order.preview?.type === "removals-undone" && wordOf(answer) === "CUT_INVALID" && !this.#isRemoved(sent))
+      return "dry-run-of-removal";
+    const hasOtherWitness = [order.preview, answer].some(isHeardByOther) && (sent.to.outline()?.links.size ?? 0) > 2;
+    return hasOtherWitness ? "dry-run-other-witnesses" : undefined;
   }
 
   /** Whether this very process has confirmed the removal of the bolt that an undoing names, and does not list it. */

@@ -11,7 +11,8 @@ import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin
 import { checksOf } from "../../world/doctor.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isBefore030 } from "../../world/release-names.ts";
-import { isDryRun, outcomeOf, type Rewind, type SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
+import { isDryRun, outcomeOf, type Rewind } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { fingerprintFor } from "../policy/catalog-twin.ts";
 

@@ -6,7 +6,8 @@
 import { enrollmentTokenId } from "../../../src/core/fleet-model/statement.ts";
 import { isEphemeralPattern } from "../../../src/core/pattern/ephemeral.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
-import { isDryRun, outcomeOf, type History, type SentRequest } from "../history.ts";
+import type { SentRequest } from "../../invariants/oracle.ts";
+import { isDryRun, outcomeOf, type History } from "../history.ts";
 import { groupsIn } from "./groups-shown.ts";
 import { expectCheck, expectNoCheck, type Look } from "./look.ts";
 

@@ -15,8 +15,9 @@ import { archiveOf } from "../../world/agent-upgrade.ts";
 import { authorsOf } from "../../world/authors.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { outcomeOf, type SentRequest } from "../history.ts";
-import type { Audit, Judge, Scene } from "../judge.ts";
+import type { Audit, SentRequest } from "../../invariants/oracle.ts";
+import { outcomeOf } from "../history.ts";
+import type { Judge, Scene } from "../judge.ts";
 
 /** An agent may be silent for 90 s, and take 30 minutes; clocks drift by a tenth at most. */
 const silenceUs = { least: 80_000_000, most: 101_000_000 };
