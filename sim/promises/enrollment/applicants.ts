@@ -102,7 +102,7 @@ export class Applicants {
 
   /** Whether no earlier request with this key can have succeeded. An agent knows nothing of those of its clone. */
   isFirstTry(machine: Applicant, request: Enroll): boolean {
-    return !request.again && !machine.key.isCloned;
+    return !request.again && !machine.key.hasClone;
   }
 
   /** Notes the reply to a request to enroll, and gives the admission if it is one. */
@@ -142,7 +142,7 @@ export class Applicants {
 
   #of(key: KeyHistory): Applicant {
     let machine = this.#byKey.get(key);
-    machine ??= { envoy: key.agent, key, askingSinceUs: key.bornUs, mayHaveEnrolledUs: -1, removal: null };
+    machine ??= { envoy: key.original, key, askingSinceUs: key.bornUs, mayHaveEnrolledUs: -1, removal: null };
     this.#byKey.set(key, machine);
     return machine;
   }

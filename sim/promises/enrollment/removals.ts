@@ -64,7 +64,7 @@ export class Removals {
 
   /** A machine may be removed more than once. The entry that counts is one that ends the placements which it has now. */
   #follow(machine: Applicant, order: SentRequest, told: readonly SimProcess[]): void {
-    const { agent: envoy, lastAnswer: last } = machine.key;
+    const { original: envoy, lastAnswer: last } = machine.key;
     const held = [envoy.placement(), last?.reply.type === "enrolled" ? last.reply.assignment.message.placement : null];
     const news = this.#truth.knowledge.tell({
       text: `the removal of ${envoy.hostname}`,

@@ -123,7 +123,7 @@ export class Tokens {
   onAsked(machine: Applicant, { token, hostname }: Enroll, isInVain: boolean): void {
     const { askers, clonedAskers } = this.byId.get(idOf(token)) ?? {};
     this.#unanswered.delete(machine);
-    if (machine.key.isCloned) clonedAskers?.add(machine);
+    if (machine.key.hasClone) clonedAskers?.add(machine);
     askers?.set(machine, isInVain ? new Set() : (askers.get(machine) ?? new Set()).add(hostname));
   }
 
@@ -172,7 +172,7 @@ export class Tokens {
       subject: machine.envoy.id,
       isEntry: (entry) => entry.type === "use" && entry.token === id,
       told: [],
-      ...(isFresh && !machine.key.isCloned && { writer: owner }),
+      ...(isFresh && !machine.key.hasClone && { writer: owner }),
     });
   }
 

@@ -75,11 +75,15 @@ export interface FactsPeriod {
 
 export class KeyHistory {
   /** The first machine with this key, and when that started. */
-  readonly agent: SimEnvoy;
+  readonly original: SimEnvoy;
   readonly bornUs: number;
-  isCloned = false;
-  /** When a bolt first answered it. */
+  /** Whether a second machine has had the key. */
+  hasClone = false;
+  /** The machine that a bolt first answered under this key, which may be a clone, and when that was. */
+  agent: SimEnvoy;
   knownUs = Infinity;
+  /** Whether another machine than that has since been answered, or has made a run. */
+  isShared = false;
   /** The spans within which the process of its agent ended or began. */
   readonly restarts: Span[] = [];
   /** The life of that process when the machine last showed itself, and that moment. */
@@ -108,7 +112,7 @@ export class KeyHistory {
   #wanted: { readonly server: SimProcess; readonly epoch: number; readonly number: number } | null = null;
 
   constructor(agent: SimEnvoy, bornUs: number) {
-    this.agent = agent;
+    this.original = this.agent = agent;
     this.bornUs = bornUs;
     this.asked = new Set([agent.enrollment.hostname.toLowerCase()]);
   }
@@ -118,9 +122,10 @@ export class KeyHistory {
     return new Set([...this.asked, ...this.sessions.map(({ hostname }) => hostname)]);
   }
 
-  /** `sender` is the agent, or one of its clones. */
+  /** `sender` is the original, or one of its clones. */
   onExchange(sender: SimEnvoy, { by: server, request, reply, atUs }: Exchange): void {
-    this.noteLife(atUs);
+    if (this.knownUs === Infinity) this.agent = sender;
+    this.noteLife(sender, atUs);
     this.knownUs = Math.min(this.knownUs, atUs);
     if (request.type === "check-in" && isServed(reply)) {
       this.#noteFacts(sender, this.#noteSession(server, request, 1_000 * reply.nextMs, atUs), atUs);
@@ -145,7 +150,8 @@ export class KeyHistory {
   }
 
   /** The machine has shown itself, by a request or a run. */
-  noteLife(nowUs: number): void {
+  noteLife(shown: SimEnvoy, nowUs: number): void {
+    if (shown !== this.agent) this.isShared = true;
     const life = this.agent.life();
     if (life !== this.life && this.knownUs < Infinity) this.restarts.push({ fromUs: this.seenUs, toUs: nowUs });
     this.life = life;

@@ -157,7 +157,7 @@ export class MachineRecord {
   onRun(envoy: SimEnvoy, run: AppliedRun): void {
     this.#machines.get(envoy)?.onRun(run);
     const key = this.known.get(envoy.id);
-    key?.noteLife(this.#world.loop.nowUs);
+    key?.noteLife(envoy, this.#world.loop.nowUs);
     if (key !== undefined && this.#runs++ < keptRunsMax) key.made.push(run);
   }
 
@@ -168,7 +168,7 @@ export class MachineRecord {
 
   #follow(envoy: SimEnvoy): void {
     const original = this.keys.get(envoy.id);
-    if (original !== undefined) original.isCloned = true;
+    if (original !== undefined) original.hasClone = true;
     if (this.#machines.size >= followedMax && !envoy.isEphemeral) return void this.#unfollowed.add(envoy);
     if (original === undefined) this.keys.set(envoy.id, new KeyHistory(envoy, this.#world.loop.nowUs));
     const machine = new MachineHistory(envoy, this.#world.loop, this.#checkinUs);

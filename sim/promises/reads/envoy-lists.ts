@@ -330,7 +330,7 @@ function judgeRow(evidence: Evidence, row: EnvoyReport, view: View, isMerged: bo
   )
     return;
   if (row.moving !== undefined) fail("P5", "as moving, although it has arrived");
-  if (row.duplicate !== undefined && !machine.isCloned && machine.restarts.length === 0) fail("P5", "as a duplicate");
+  if (row.duplicate !== undefined && !machine.isShared && machine.restarts.length === 0) fail("P5", "as a duplicate");
   if (run !== undefined && (row.lastRun !== (run?.number ?? 0) || row.lastRunMs !== (run?.startedMs ?? 0)))
     fail("P4", "with another run than the last that it reported");
   else if (status !== undefined && row.status !== status) fail("P4", `as ${row.status}, and it is ${status}`);
@@ -347,7 +347,7 @@ function judgeStranger({ scene }: Evidence, row: EnvoyReport, { server }: View):
 
 function judgeFacts(evidence: Evidence, row: EnvoyReport, view: View): void {
   const machine = evidence.scene.machines.known.get(row.envoy);
-  if (machine === undefined || machine.isCloned) return;
+  if (machine === undefined || machine.isShared) return;
   const shown = shownFacts(row);
   const standing = standingIn(evidence, machine, view);
   const sure = standing?.session.server.id === row.bolt ? standing.machineFacts : undefined;

@@ -62,7 +62,7 @@ export function startUsOf({ agent }: KeyHistory, { startedMs }: Pick<Run, "start
 /** Null unless the machine was surely at one bolt all through the span. */
 export function whereaboutsOf(evidence: Evidence, machine: KeyHistory, span: Span): Whereabouts | null {
   const session = machine.sessions.find((one) => one.fromUs < span.fromUs && span.toUs < endOf(evidence, machine, one));
-  if (session === undefined || machine.isCloned || evidence.scene.world.hasTwin(session.server.id)) return null;
+  if (session === undefined || machine.isShared || evidence.scene.world.hasTwin(session.server.id)) return null;
   const runs = settledRuns(evidence, machine, session, span);
   const run = runs && (runs.at(-1) ?? null);
   // A bolt that has served the machine before, or has a record of it from a copy, may count from earlier runs.
@@ -262,9 +262,9 @@ export function mayBePromised({ scene, calm }: Evidence, { hostnames }: KeyHisto
  * machine, or whose disk or agent was restored. They find that out when they hear each other again.
  */
 export function mayLinger({ scene, calm }: Evidence, machine: KeyHistory, span: Span): boolean {
-  const { sessions, isCloned, agent, offeredTo, knownUs } = machine;
+  const { sessions, isShared, agent, offeredTo, knownUs } = machine;
   const past = { fromUs: 0, toUs: span.toUs };
-  if (isCloned || scene.struck.excuses("twin", boltsOf(machine), past)) return true;
+  if (isShared || scene.struck.excuses("twin", boltsOf(machine), past)) return true;
   const hasOldImage = scene.struck.excuses("agent image", [agent], past);
   const fence = agent.placement()?.fence ?? Infinity;
   const isAwaitedAbove = (): boolean => offeredTo.size > 0 && sessions.some(({ placement }) => placement.fence > fence);

@@ -119,7 +119,7 @@ function dueRuns(evidence: Evidence, choice: Choice, answers: Walk<Sourced>): Po
   const span = spanOf(answers);
   const due: Position[] = [];
   for (const [envoy, machine] of evidence.scene.machines.known) {
-    if (machine.isCloned || isNamed(evidence, choice.envoy, machine, answers) !== true) continue;
+    if (machine.isShared || isNamed(evidence, choice.envoy, machine, answers) !== true) continue;
     // Only its key finds the runs of a removed machine.
     if (choice.envoy !== null && choice.envoy !== envoy && takeOutsOf(evidence, machine, span).length > 0) continue;
     const highest = Math.max(0, ...machine.acknowledged.slice(-runsOfEnvoy).map(({ run }) => run.number));

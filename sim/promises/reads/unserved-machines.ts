@@ -79,7 +79,7 @@ function leftBehind(
   const held = machine.agent.saved?.receipt.message;
   if (session === undefined || held === undefined || !isSamePlacement(held.placement, session.placement)) return null;
   const isOdd =
-    machine.isCloned ||
+    machine.isShared ||
     machine.hostnames.size > 1 ||
     scene.struck.excuses("agent image", [machine.agent]) ||
     scene.struck.excuses("twin", [{ id: status.self ?? "" }, ...boltsOf(machine)]);

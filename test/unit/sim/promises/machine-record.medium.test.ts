@@ -28,7 +28,7 @@ test("a clone has a history of its own, and shares that of its key", () => {
     ["web2.b1.example.com", false],
     ["web1.b1.example.com", true],
   ]);
-  expect([...machines.keys.values()].map(({ isCloned }) => isCloned)).toEqual([true, false]);
+  expect([...machines.keys.values()].map(({ hasClone }) => hasClone)).toEqual([true, false]);
   expect(machines.named("web1.b1.example.com")).toBeUndefined();
 });
 
