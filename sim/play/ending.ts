@@ -87,12 +87,10 @@ export function endingOf(run: ScenarioRun): Ending {
   if (world.calm.linesFreeForUs() < afterFullLineUs)
     return nothing("a line is still full; give it more time with settle");
   const limited = groups.flatMap((group) => serversApart(group, checker));
-  if (shareKey(running)) {
-    // Two servers with one key keep overwriting each other's PROFILE, at every bolt.
-    const clones = running.filter((one) => running.some((other) => other !== one && other.id === one.id));
-    checker.judges("any: no two servers end with one key", false, "key-used-twice", clones);
+  // Two servers with one key keep overwriting each other's PROFILE, at every bolt.
+  const clones = running.filter((one) => running.some((other) => other !== one && other.id === one.id));
+  if (!checker.judges("any: no two servers end with one key", !shareKey(running), "key-used-twice", clones))
     return nothing(limitations["key-used-twice"], isCut || limited.length > 0 ? "unjudged" : "clones");
-  }
   const sides = groups.flatMap((group): Side[] => {
     const servers = group.filter((one) => !limited.includes(one));
     const apart = running.filter((one) => !servers.includes(one));

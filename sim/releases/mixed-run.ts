@@ -82,9 +82,8 @@ export function mixReleases(
   };
   history.leavesUnconfirmed = ({ to, request, answer }) => {
     const mayBeLost = answer?.type === "refused" && lostAnswerCodes.includes(answer.refusal.code);
-    if (!mayBeLost || !to.build.isOldest || orderIn(request)?.dryRun !== false) return false;
-    checker.judges("P1 a refusal is certain", false, "old-refusal-uncertain", [to]);
-    return true;
+    if (!mayBeLost || orderIn(request)?.dryRun !== false) return false;
+    return !checker.judges("P1 a refusal is certain", !to.build.isOldest, "old-refusal-uncertain", [to]);
   };
 }
 

@@ -81,12 +81,13 @@ export class Removals {
     const { envoy, removal } = machine;
     if (removal === null) return;
     const { scene, knowledge } = this.#truth;
-    if (!knowledge.binds(by, removal.news)) {
+    const hasHeard = knowledge.binds(by, removal.news);
+    const ignorance = hasHeard ? undefined : knowledge.ignoranceOf([removal.news]);
+    if (!scene.judges("P2 a bolt has heard of a removal", hasHeard, ignorance, [by, envoy])) {
       // It may have compared its removals during a stream that carried no heartbeat, and this one came later.
       const restoredUs = scene.history.rewinds.findLast(({ server }) => server === by)?.atUs ?? -1;
       if (restoredUs > removal.order.sentUs && servesBlindly(scene, by, restoredUs))
         scene.fail("P2", by, `serves ${envoy.hostname} without any news, and does not say so`);
-      scene.judges("P2 a bolt has heard of a removal", false, knowledge.ignoranceOf([removal.news]), [by, envoy]);
       return;
     }
     const undoings = this.#undoings.filter(

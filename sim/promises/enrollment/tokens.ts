@@ -308,15 +308,14 @@ export class Tokens {
         !this.#isRecalled(use, owner, sinceUs)
       );
     });
-    if (here.length - forgotten.length > count) fail("whose uses are spent");
-    else if (here.length > count)
-      scene.judges(
-        "P6 a bolt remembers the uses of a token",
-        false,
-        this.#truth.knowledge.ignoranceOf(forgotten.flatMap(({ news }) => news ?? [])),
-        [owner],
-      );
-    else if (here.length + lasting.filter((use) => this.#isInherited(use, owner, sinceUs)).length > count)
+    const isForgiven = here.length > count && here.length - forgotten.length <= count;
+    const ignorance = isForgiven
+      ? this.#truth.knowledge.ignoranceOf(forgotten.flatMap(({ news }) => news ?? []))
+      : undefined;
+    const isRemembered = scene.judges("P6 a bolt remembers the uses of a token", !isForgiven, ignorance, [owner]);
+    if (here.length > count) {
+      if (isRemembered) fail("whose uses are spent");
+    } else if (here.length + lasting.filter((use) => this.#isInherited(use, owner, sinceUs)).length > count)
       fail("whose uses were spent at its primary");
   }
 

@@ -98,6 +98,8 @@ export class KeyHistory {
   enrolledUs = 0;
 
   readonly sessions: Session[] = [];
+  /** Those that it has asked for, or was served under. */
+  readonly hostnames: Set<string>;
   /** The bolts that were asked to take it over, each with the last time. */
   readonly offeredTo = new Map<BoltId, number>();
   /** The software in its check-ins, each time that it changed. */
@@ -115,11 +117,7 @@ export class KeyHistory {
     this.original = this.agent = agent;
     this.bornUs = bornUs;
     this.asked = new Set([agent.enrollment.hostname.toLowerCase()]);
-  }
-
-  /** Those that it has asked for, or was served under. */
-  get hostnames(): ReadonlySet<string> {
-    return new Set([...this.asked, ...this.sessions.map(({ hostname }) => hostname)]);
+    this.hostnames = new Set(this.asked);
   }
 
   /** `sender` is the original, or one of its clones. */
@@ -160,7 +158,7 @@ export class KeyHistory {
 
   #noteEnrollment(request: Enroll, reply: AgentReply, atUs: number): void {
     const hostname = reply.type === "enrolled" ? reply.assignment.message.hostname : null;
-    this.asked.add(request.hostname.toLowerCase());
+    for (const names of [this.asked, this.hostnames]) names.add(request.hostname.toLowerCase());
     this.lastAnswer = { request, reply, atUs, isNewName: hostname !== null && !this.given.has(hostname) };
     if (hostname === null) return;
     this.given.add(hostname);
@@ -182,6 +180,7 @@ export class KeyHistory {
       const times = { fromUs: nowUs, toUs: nowUs, intervalUs, longestUs: intervalUs };
       const session = { server, placement, hostname, restores, epoch, ...times, silences: [], copiedMs };
       this.sessions.push(session);
+      this.hostnames.add(session.hostname);
       return session;
     }
     if (last.epoch !== epoch || nowUs - last.toUs > 2 * last.intervalUs)

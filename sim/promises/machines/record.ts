@@ -16,7 +16,7 @@ import type { AgentAct } from "../../world/context.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SimWorld } from "../../world/world.ts";
-import type { SentRequest } from "../../invariants/oracle.ts";
+import type { Oracle, SentRequest } from "../../invariants/oracle.ts";
 import { isDryRun } from "../history.ts";
 import { isMatch } from "../policy/catalog-twin.ts";
 import { KeyHistory } from "./key-history.ts";
@@ -32,7 +32,7 @@ const keptRunsMax = 200 * followedMax;
 /** After these faults, bolts know a machine as another than it is. */
 const confusing: ReadonlySet<string> = new Set(["agent-clone", "agent-rename", "agent-old-image"]);
 
-export class MachineRecord {
+export class MachineRecord implements Oracle {
   /** The keys of all followed machines. */
   readonly keys = new Map<EnvoyId, KeyHistory>();
   /** Those of them that a bolt has answered. */

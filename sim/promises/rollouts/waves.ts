@@ -87,9 +87,9 @@ export class Waves implements RolloutJudge {
       const excuse = isCanary ? null : this.#whyUnwatched(rollout, machine, series);
       // A latecomer counts against the tolerance of its own wave.
       const wave = isCanary ? turn : (rollout.waveOf(machine) ?? turn);
-      if (excuse === null) append(troubles, wave, `${machine.hostname} of wave ${turn} ${why}`);
-      else if (excuse !== "ordered")
-        this.#scene.judges("R1 a wave has watched its machine", false, excuse, [machine.envoy]);
+      const limitation = excuse === null || excuse === "ordered" ? undefined : excuse;
+      if (this.#scene.judges("R1 a wave has watched its machine", excuse === null, limitation, [machine.envoy]))
+        append(troubles, wave, `${machine.hostname} of wave ${turn} ${why}`);
     }
     for (const [wave, [first, ...more]] of troubles)
       if (more.length >= rollout.tolerated(wave)) fail("R1", `${first}${more.length > 0 ? ", like others" : ""}`);
