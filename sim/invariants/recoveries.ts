@@ -10,6 +10,7 @@ import { shareKey, type SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
 import { isEphemeral } from "../../src/core/pattern/ephemeral.ts";
 import type { Oracle, Stage } from "./oracle.ts";
+import { Starts } from "./starts.ts";
 import type { Input } from "../../src/core/bolt/machine.ts";
 
 /** Agents wait for so many tier-1 intervals, unless `stale_after` is set. */
@@ -28,7 +29,7 @@ interface Recovery {
 
 export class Recoveries implements Oracle {
   readonly #stage: Stage;
-  readonly #last = new Map<SimProcess, { readonly bolt: Bolt; readonly restores: number }>();
+  readonly #starts = new Starts();
   readonly #open = new Map<SimProcess, Recovery>();
 
   constructor(stage: Stage) {
@@ -41,18 +42,16 @@ export class Recoveries implements Oracle {
 
   #onStart(process: SimProcess): void {
     const { judges, world } = this.#stage;
-    const { disk, config } = process;
-    const before = this.#last.get(process);
-    const bolt = process.bolt();
+    const { config } = process;
     this.#open.delete(process);
     // A peer that goes back to a backup in the same moment has lost its copy before anybody could ask for it.
     for (const recovery of this.#open.values()) {
       const held = new Set(recovery.inCopies().map(({ envoy }) => envoy));
       recovery.forgotten = recovery.forgotten.filter(({ envoy }) => held.has(envoy));
     }
-    if (bolt === null) return;
-    this.#last.set(process, { bolt, restores: disk.restores });
-    if (before === undefined || before.restores === disk.restores) return;
+    const restart = this.#starts.note(process, world.loop.nowUs);
+    if (restart?.isRestored !== true) return;
+    const { bolt, before } = restart;
     if (!judges("I21 a restored bolt starts undisturbed", !isDisturbed(world, world.loop.nowUs))) return;
     const inCopies = (): FleetRow[] => knownToPeers(process, bolt, before.bolt, world);
     const forgotten = inCopies().filter(

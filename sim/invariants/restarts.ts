@@ -2,18 +2,15 @@
  * Checks that a restart loses no row and no record (I2). A bolt takes them into memory only once they are stored, so its
  * next process must have them all. This is checked right at the start, because gossip and agents would soon hide a loss.
  */
-import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import type { SimProcess } from "../world/process.ts";
 import { bodyText } from "../world/names.ts";
 import type { Oracle, Stage } from "./oracle.ts";
+import { Starts } from "./starts.ts";
 import type { Input } from "../../src/core/bolt/machine.ts";
 
 export class Restarts implements Oracle {
   readonly #stage: Stage;
-  readonly #last = new Map<
-    SimProcess,
-    { readonly bolt: Bolt; readonly restores: number; readonly startedUs: number }
-  >();
+  readonly #starts = new Starts();
 
   constructor(stage: Stage) {
     this.#stage = stage;
@@ -26,15 +23,11 @@ export class Restarts implements Oracle {
   /** Compares a new process with the last state of the one before. */
   #onStart(process: SimProcess): void {
     const { judges, world } = this.#stage;
-    const before = this.#last.get(process);
-    const bolt = process.bolt();
-    const { restores } = process.disk;
-    if (bolt === null) return;
-    this.#last.set(process, { bolt, restores, startedUs: world.loop.nowUs });
-    if (before === undefined) return;
+    const restart = this.#starts.note(process, world.loop.nowUs);
+    if (restart === null) return;
+    const { bolt, before, isRestored } = restart;
     const isSameSpanner = before.bolt.roster.view().genesis === bolt.roster.view().genesis;
-    if (!judges("I2 a bolt restarts with its disk, in its spanner", before.restores === restores && isSameSpanner))
-      return;
+    if (!judges("I2 a bolt restarts with its disk, in its spanner", !isRestored && isSameSpanner)) return;
     const row = before.bolt.roster.index.all().find(({ message }) => bolt.roster.get(message.id) === undefined);
     if (row !== undefined)
       return this.#stage.fail(
