@@ -6,11 +6,10 @@ import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { Oracle, Stage } from "./oracle.ts";
 import { hasOnlyGossip } from "./resting.ts";
+import { staleIntervals } from "../world/calm.ts";
 
 /** The time in which the question to the peer itself has timed out. */
 const slackUs = 5_000_000;
-/** A peer is stale after so many of its intervals, unless `stale_after` is longer. */
-const staleIntervals = 3;
 
 export class Inquiries implements Oracle {
   readonly #stage: Stage;

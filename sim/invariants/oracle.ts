@@ -27,7 +27,8 @@ export type Assertion = `${InvariantId | PromiseId | "any:"} ${string}`;
 
 /**
  * The one way to let a check off. It counts the check as judged or skipped, and returns `isDue`. Where the reason to
- * skip is a known limitation, name that and those whom it has struck, and the verdict lists them.
+ * skip is a known limitation, name that and those whom it has struck, and the verdict lists them. A caller whose check
+ * itself asks less in that case does not need the result.
  */
 export type Judges = (
   assertion: Assertion,

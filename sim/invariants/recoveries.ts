@@ -12,9 +12,7 @@ import { isEphemeral } from "../../src/core/pattern/ephemeral.ts";
 import type { Oracle, Stage } from "./oracle.ts";
 import { Starts } from "./starts.ts";
 import type { Input } from "../../src/core/bolt/machine.ts";
-
-/** Agents wait for so many tier-1 intervals, unless `stale_after` is set. */
-const staleIntervals = 3;
+import { staleIntervals } from "../world/calm.ts";
 
 /** A restored bolt that has not been judged yet. */
 interface Recovery {

@@ -11,6 +11,9 @@ export interface Span {
   readonly toUs: number;
 }
 
+/** A bolt is stale after so many silent heartbeat intervals, unless `stale_after` is set. Oracles take it from the manual. */
+export const staleIntervals = 3;
+
 export function overlaps(a: Span, b: Span): boolean {
   return a.fromUs <= b.toUs && b.fromUs <= a.toUs;
 }

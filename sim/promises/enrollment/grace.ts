@@ -56,7 +56,7 @@ export function graceJudge(scene: Scene): Judge {
     const isEarly =
       grace.endMs !== null &&
       isBeforeRun(grace.endMs - graceMs) &&
-      !scene.struck.excuses("clock", scene.world.processes);
+      scene.judges("P6 no clock was set before an early grace", !scene.struck.excuses("clock", scene.world.processes));
     if (wrong !== null || isEarly) scene.fail("P6", server, wrong ?? "gives its license less than 14 days of grace");
   }
 

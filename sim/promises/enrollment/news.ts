@@ -12,6 +12,7 @@ import type { Scene } from "../judge.ts";
 import { MemberList } from "../members/member-list.ts";
 import { areInTouch, canWrite } from "../members/bolt-views.ts";
 import { StoredLog } from "./stored-log.ts";
+import { staleIntervals } from "../../world/calm.ts";
 
 /** Something that has an entry in the removal log. */
 export interface News {
@@ -143,7 +144,8 @@ export class Knowledge {
         }
         const span = { fromUs: nowUs - (isWriter ? writeUs : spreadUs(server, source)), toUs: nowUs };
         if (!lacking.has(server)) lacking.set(server, nowUs);
-        if ((lacking.get(server) ?? nowUs) < span.fromUs && world.calm.isClear(span, "links"))
+        const isOverdue = (lacking.get(server) ?? nowUs) < span.fromUs;
+        if (isOverdue && scene.judges("P2 overdue news had working links", world.calm.isClear(span, "links")))
           scene.fail(
             "P2",
             server,
@@ -165,7 +167,7 @@ export function spreadUs(a: SimProcess, b: SimProcess): number {
 
 /** How long a bolt that has started waits for a peer: `stale_after`, and at most five minutes. */
 export function waitAfterStartUs({ config }: SimProcess): number {
-  return Math.min(config.staleAfterUs ?? 3 * config.tier1Us, 300_000_000);
+  return Math.min(config.staleAfterUs ?? staleIntervals * config.tier1Us, 300_000_000);
 }
 
 /** The other members that are not declared dead. */

@@ -143,7 +143,8 @@ export class Removals {
       const isEnded =
         orders.length === 1 && orders.every(({ answeredUs }) => answeredUs !== null && answeredUs <= sinceUs);
       const isRestored = scene.struck.excuses("agent image", [envoy]);
-      if (isEnded && !isRestored && !mayHaveForgotten(scene, owner, sinceUs) && !mayBeCut(scene))
+      const isKept = isEnded && !isRestored && !mayHaveForgotten(scene, owner, sinceUs) && !mayBeCut(scene);
+      if (scene.judges("P2 nothing has undone the return of a removed machine", isKept))
         scene.fail("P2", owner, `has enrolled ${envoy.hostname} anew, which is out of the fleet again`, "orders");
     }
   }

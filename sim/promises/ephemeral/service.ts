@@ -93,8 +93,9 @@ export class Service implements Judge {
         judgedElsewhere.test(code),
       );
       const [server] = scene.judges("P6 an ephemeral machine gets in", !hasReason) ? active : [];
+      if (server === undefined) continue;
       const isHindered = world.calm.had(/^(?:cut-off|lost-answer|agent-(?:slow|deaf))$/u, { fromUs, toUs: Infinity });
-      if (server !== undefined && !isHindered && isSteadyFor(scene, timeoutUs))
+      if (scene.judges("P6 no fault has hindered an ephemeral machine", !isHindered && isSteadyFor(scene, timeoutUs)))
         scene.fail("P6", server, `does not let ${envoy.hostname} in; its last refusal was ${refusalOf(server)}`);
     }
   }

@@ -42,7 +42,7 @@ export function vanishedJudge(scene: Scene): Judge {
           scene.struck.excuses("disk", [server], { fromUs: 0, toUs: atUs }));
       const hasLost = server.disk.restores > 0 || scene.world.installer !== null || all.some(isLost);
       const mayNotKnow = server.epoch() > 1 && hasLost && all.length - steady.length >= fewest;
-      if (mayNotKnow) reasonUs.set(key, loop.nowUs);
+      if (!scene.judges("P10 a bolt that warns has kept all sign-offs", !mayNotKnow)) reasonUs.set(key, loop.nowUs);
       if (intervalsSince(reasonUs.get(key)) > 2)
         scene.fail("P10", server, `warns that the machines of ${pattern} have vanished; only ${silent} are silent`);
       return;

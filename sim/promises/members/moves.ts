@@ -110,8 +110,9 @@ export class MovesJudge implements Judge {
     const due = dueBy(view);
     if (due === owner) return;
     const mayStandIn = envoy.isEphemeral && owner !== null;
-    if (mayStandIn && (due === null || !this.#scene.world.calm.holdsSince(this.#scene.world.loop.nowUs, "members")))
-      return;
+    const { world, judges } = this.#scene;
+    const isOwnerThere = (): boolean => due !== null && world.calm.holdsSince(world.loop.nowUs, "members");
+    if (mayStandIn && !judges("P8 no bolt had to stand in for the owner", isOwnerThere())) return;
     // A placement names a key, so a clone or a thief may have enrolled the machine, by rows of its own.
     const mayHaveEnrolled = (twin: SimProcess): boolean => {
       if (twin === server || twin.id !== owner || !twin.isUp()) return false;

@@ -131,7 +131,9 @@ export class Errands implements Judge {
     const id = release === null ? "" : sha256Hex(release.bytes);
     const { history, struck } = this.#scene;
     const isForgotten = hasSteps(history, "pin-authors") || struck.excuses("agent image", [envoy]);
-    if (release === null || !authors.carriesEnough(release, "vigo-dry-run", list) || (used.has(id) && !isForgotten))
+    const isSpent =
+      used.has(id) && this.#scene.judges("P3 a machine remembers the dry runs that it has made", !isForgotten);
+    if (release === null || !authors.carriesEnough(release, "vigo-dry-run", list) || isSpent)
       this.#scene.fail(
         "P3",
         null,

@@ -158,7 +158,9 @@ export class Pushes implements Judge {
       return false;
     }
     const isDue = isDelivered && envoy.placement() === placement && serverOf(this.#scene, envoy) !== undefined;
-    if (!isDue || !this.#scene.world.calm.holdsSince(sent.sentUs, "fleet")) return true;
+    if (!isDue) return true;
+    if (!this.#scene.judges("P2 no fault has followed a delivered push", world.calm.holdsSince(sent.sentUs, "fleet")))
+      return true;
     this.#scene.fail("P2", sent.to, `${hostname} does not run, although the push was delivered`);
     return false;
   }

@@ -154,7 +154,14 @@ export class Transfers implements Judge {
     const envoy = machine === undefined ? undefined : world.envoyById(machine);
     const server = machine === undefined ? world.processes[flow.to] : undefined;
     const receiver = envoy ?? server;
-    if (file === undefined || receiver === undefined || world.calm.had(/clone|thief|corrupt|rot/u)) return;
+    if (file === undefined || receiver === undefined) return;
+    if (
+      !this.#scene.judges(
+        "P3 no clone or damage makes a file travel again",
+        !world.calm.had(/clone|thief|corrupt|rot/u),
+      )
+    )
+      return;
     const tallies = this.#tallies.get(receiver) ?? new Map<string, Tally>();
     this.#tallies.set(receiver, tallies);
     const life = envoy?.life() ?? server?.epoch() ?? 0;

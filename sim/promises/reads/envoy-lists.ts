@@ -146,17 +146,23 @@ export function judgeEnvoyReadings(evidence: Evidence, readings: readonly Readin
   for (const reading of readingsOf(readings, "envoy-show", "refused")) judgeUnknown(evidence, reading);
 }
 
+/** The ten minutes for which a list is kept, less a margin for clocks that drift. */
+const keptUs = 540_000_000;
+/** A larger fleet may change so much that a bolt drops earlier versions of its list sooner. */
+const smallFleet = 100;
+
 /** Any bolt gives the same list again for ten minutes. A count or an offset needs the version in the bolt's own copies. */
 function judgeAtVector({ scene, calm }: Evidence, origin: Sourced, walk: Walk<Sourced>): void {
   const isOfCopies = origin.answer.bolts.every(({ bolt, source }) => source !== "live" || bolt === origin.server.id);
   for (const { server, request, answer, toUs, areAllThere } of walk) {
     const fail = (text: string): void => scene.fail("P5", server, `an answer at a vector ${text}`);
-    const isKept = toUs - origin.fromUs < 540_000_000 && calm.holds({ fromUs: origin.fromUs, toUs }, "members");
+    const isKept = toUs - origin.fromUs < keptUs && calm.holds({ fromUs: origin.fromUs, toUs }, "members");
     // The copies that gave the vector were a few heartbeats old already.
-    const isAtAuthors = toUs - origin.fromUs < 540_000_000 - 8 * calm.heartbeatUs && origin.areAllThere && areAllThere;
+    const isAtAuthors = toUs - origin.fromUs < keptUs - 8 * calm.heartbeatUs && origin.areAllThere && areAllThere;
     const mayAsk = request.type === "envoys" && (request.offset ?? null) === null;
     const isAtHand = (server === origin.server && isOfCopies) || (mayAsk && isAtAuthors);
-    if (!answer.complete && isAtHand && isKept && scene.world.envoys.length < 100)
+    const isDue = isAtHand && isKept && scene.world.envoys.length < smallFleet;
+    if (scene.judges("P5 a list at a vector is still kept", isDue) && !answer.complete)
       fail("is partial within ten minutes");
     const given = new Map(origin.answer.bolts.map(({ bolt, version }) => [bolt, JSON.stringify(version)]));
     if (answer.bolts.some(({ bolt, version }) => version !== null && given.get(bolt) !== JSON.stringify(version)))
@@ -259,21 +265,21 @@ function judgeMoving(
   const { scene, calm } = evidence;
   const { bolt = null, at = null } = walk[0].request;
   const lately = { fromUs: view.fromUs - 8 * calm.heartbeatUs, toUs: view.toUs };
-  if (bolt !== null || at !== null || !calm.isClear(lately, "servers") || !walk.every(({ areAllThere }) => areAllThere))
-    return;
+  if (bolt !== null || at !== null) return;
+  const isDue = calm.isClear(lately, "servers") && walk.every(({ areAllThere }) => areAllThere);
+  if (!scene.judges("P5 all bolts were sound during a list", isDue)) return;
   for (const machine of scene.machines.known.values()) {
     const before = machine.sessions.findLast(({ fromUs }) => fromUs < view.fromUs);
     const after = machine.sessions.find(({ toUs }) => toUs > view.toUs);
     if (before === undefined || after === undefined || machine.hostnames.size > 1 || machine.enrolledUs > before.fromUs)
       continue;
     const isKnown = view.known.has(before.server.id) && view.known.has(after.server.id);
-    if (
-      !isKnown ||
-      machine.agent.departures.hasAnySince(before.toUs) ||
-      mayLinger(evidence, machine, view) ||
-      !calm.isClear({ fromUs: before.toUs, toUs: view.toUs }, "servers")
-    )
-      continue;
+    const isUndisturbed =
+      isKnown &&
+      !machine.agent.departures.hasAnySince(before.toUs) &&
+      !mayLinger(evidence, machine, view) &&
+      calm.isClear({ fromUs: before.toUs, toUs: view.toUs }, "servers");
+    if (!scene.judges("P5 no fault has disturbed a listed machine's move", isUndisturbed)) continue;
     const times = listed.get(machine.agent.id)?.length ?? 0;
     if (times !== 1)
       scene.fail("P5", view.server, `a list of envoys has ${before.hostname} ${times} times while it moves`);

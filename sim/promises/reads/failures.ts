@@ -39,6 +39,9 @@ function fails({ status }: Whereabouts): boolean | undefined {
   return status && (status === "failed" || status === "degraded");
 }
 
+/** The failures of fewer machines than this fit into one answer. */
+const fewFailing = 20;
+
 function judgeFailures(evidence: Evidence, reading: ReadingOf<"run-failures", "run-failures">): void {
   const { failures, failing, more } = reading.answer;
   const fail: Fail = (text) => evidence.scene.fail("P4", reading.server, `runs failures ${text}`);
@@ -51,7 +54,12 @@ function judgeFailures(evidence: Evidence, reading: ReadingOf<"run-failures", "r
   const all = bounds(fails);
   if (failing < all.least || failing > all.most)
     fail(`says that ${failing} envoys fail, and ${all.least} to ${all.most} do`);
-  if (more && all.least === all.most && all.most < 20 && evidence.calm.holds(reading, "members"))
+  const areFew = all.least === all.most && all.most < fewFailing;
+  if (
+    areFew &&
+    evidence.scene.judges("P4 a few failures were read in calm", evidence.calm.holds(reading, "members")) &&
+    more
+  )
     fail("leaves out some of a few");
   const machines = [...evidence.scene.machines.known.values()];
   const taken = machines.flatMap(({ acknowledged }) => acknowledged);
@@ -118,7 +126,9 @@ function judgeReason(
     toUs - startUsOf(machine, newest) > 0.85 * retentionUs ||
     scene.struck.excuses("clock", boltsOf(machine), { fromUs: 0, toUs });
   // The reason of a failure expires with its run.
-  if (detail !== "" || typeof said !== "string" || !mayHaveExpired) fail("gives an example that was otherwise");
+  const isLeftOut = detail === "" && typeof said === "string";
+  if (!isLeftOut || scene.judges("P4 the run with a missing reason has not expired", !mayHaveExpired))
+    fail("gives an example that was otherwise");
 }
 
 /** Whether the bolt that has the machine must know where its series began: it has seen all, or was handed all. */
@@ -215,7 +225,7 @@ function judgeTrend(evidence: Evidence, reading: ReadingOf<"run-trend", "run-tre
   const isKept = (["clock", "twin", "agent image"] as const).every(
     (doubt) => !scene.struck.excuses(doubt, [server, ...read, ...scene.world.envoys], { fromUs: 0, toUs }),
   );
-  if (!isInSpan || !isKept || !scene.machines.hasAllMachines()) return;
+  if (!scene.judges("P4 a trend covers all runs", isInSpan && isKept && scene.machines.hasAllMachines())) return;
   const isRead = (id: string): boolean => answer.bolts.some(({ bolt }) => bolt === id);
   for (const field of ["runs", "failedRuns"] as const) {
     const bounds = { least: 0, most: 0 };

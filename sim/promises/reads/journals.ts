@@ -247,12 +247,8 @@ export class JournalJudge {
     const [first] = due;
     const last = due.at(-1);
     if (first === undefined || last === undefined || due.length <= refusalsAtOnce) return;
-    if (
-      scene.struck.excuses("disk", [server], {
-        fromUs: first.atUs - scene.world.calm.settlingUs("servers"),
-        toUs: Infinity,
-      })
-    )
+    const since = { fromUs: first.atUs - world.calm.settlingUs("servers"), toUs: Infinity };
+    if (!scene.judges("P9 the disk worked during many refusals", !scene.struck.excuses("disk", [server], since)))
       return;
     if (history.requests.some(({ to, answer }) => to === server && answer === null) || first.via !== null) return;
     if (history.hasRewoundSince(first.atUs, [server])) return;
@@ -267,6 +263,7 @@ export class JournalJudge {
 
   #judgeWalk(evidence: Evidence, walk: Walk<Page>): void {
     const { request, server: asked } = walk[0];
+    const { judges, struck } = this.#scene;
     const fail = (text: string): void => this.#scene.fail("P9", asked, `a list of entries ${text}`);
     if (walk.some(({ answer }) => answer.entries.length > request.limit)) fail("has a page beyond its limit");
     const all = walk.flatMap(({ answer }) => answer.entries);
@@ -292,13 +289,9 @@ export class JournalJudge {
         answer.bolts.some(({ bolt, source }) => bolt === server.id && source === "live"),
       );
       const lacked = fitting.filter((seq) => seq <= length && !listed.some((entry) => entry.seq === seq));
-      if (
-        !isRead ||
-        lacked.length === 0 ||
-        lastOf(walk).answer.next !== null ||
-        evidence.scene.struck.excuses("disk", [server], { fromUs: 0, toUs: lastOf(walk).toUs })
-      )
-        continue;
+      if (!isRead || lacked.length === 0 || lastOf(walk).answer.next !== null) continue;
+      const hadDiskFault = struck.excuses("disk", [server], { fromUs: 0, toUs: lastOf(walk).toUs });
+      if (!judges("P9 no disk fault explains a missing entry", !hadDiskFault)) continue;
       const isNamed = entriesOn(server).some(
         ({ seq, verb }) => lacked.includes(seq) && verb === (request.verb ?? verb),
       );
@@ -308,15 +301,12 @@ export class JournalJudge {
     const isMerged = walk[0].answer.entries.every(
       ({ wallMs }, at, page) => sign * (wallMs - (page[at - 1]?.wallMs ?? wallMs)) >= 0,
     );
-    if (
-      !isMerged &&
-      !evidence.scene.struck.excuses(
-        "clock",
-        walk[0].answer.entries.map(({ bolt }) => ({ id: bolt })),
-        { fromUs: 0, toUs: walk[0].toUs },
-      ) &&
-      this.#scene.world.processes.every((one) => this.#isUntouched(evidence, one))
-    )
+    if (isMerged) return;
+    const authors = walk[0].answer.entries.map(({ bolt }) => ({ id: bolt }));
+    const isUnexplained =
+      !struck.excuses("clock", authors, { fromUs: 0, toUs: walk[0].toUs }) &&
+      this.#scene.world.processes.every((one) => this.#isUntouched(evidence, one));
+    if (judges("P9 no clock or restore explains entries out of order", isUnexplained))
       fail("is not in the order of time");
   }
 
@@ -326,7 +316,8 @@ export class JournalJudge {
       const first = answer.entries.find(({ bolt }) => bolt === server.id)?.seq;
       const wasRead = start.answer.bolts.some(({ bolt, source }) => bolt === server.id && source === "live");
       if (first === undefined || !wasRead || !this.#isUntouched(evidence, server)) continue;
-      if (evidence.scene.struck.excuses("clock", [server])) continue;
+      const { judges, struck } = evidence.scene;
+      if (!judges("P9 a followed journal has a steady clock", !struck.excuses("clock", [server]))) continue;
       const shownMs = server.clock.wallMs(start.toUs) + 1_000;
       const isRepeated = start.answer.entries.some(({ bolt, seq }) => bolt === server.id && seq >= first);
       const isSkipped = entriesOn(server).some(

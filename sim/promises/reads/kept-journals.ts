@@ -100,7 +100,11 @@ export function judgeSurvivors(
         [...answer.bolts, ...answer.copies].some(({ bolt }) => bolt === server.id);
       // A link does not show that the asked bolt could store the admission of its peer.
       const isUnknown = !members.includes(server.id) && calm.had(/^disk-/u, { fromUs: atUs, toUs: fromUs });
-      if (!isUnknown && !walk.some(isNamed) && asked.status()?.genesis === server.status()?.genesis)
+      if (
+        scene.judges("P9 the asked bolt knows its linked peer", !isUnknown) &&
+        !walk.some(isNamed) &&
+        asked.status()?.genesis === server.status()?.genesis
+      )
         fail("says nothing of");
     }
   }

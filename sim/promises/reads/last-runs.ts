@@ -67,7 +67,8 @@ function judgeChanges({ scene, calm }: Evidence, machine: KeyHistory, session: S
     const pushedOut = made[at + queueLength];
     const nextUs = acknowledged.find((one) => one.run.startedMs > run.startedMs)?.atUs ?? Infinity;
     const isDropped = pushedOut !== undefined && startUsOf(machine, pushedOut) < nextUs;
-    if (!wasCutShort && !isDropped && !calm.had(/agent-old-image/u, { fromUs, toUs: Infinity }))
+    const isKept = !wasCutShort && !isDropped && !calm.had(/agent-old-image/u, { fromUs, toUs: Infinity });
+    if (scene.judges("P4 an agent has kept an unreported run", isKept))
       scene.fail("P4", session.server, `never heard of a run that changed ${session.hostname}, or had another result`);
   }
 }

@@ -37,8 +37,10 @@ export function judgePresence(
   const knownUs = known.get(row.bolt) ?? 0;
   // A table follows the rows, at worst from another peer some heartbeats later.
   const span = isLive ? reading : { fromUs: knownUs - 3 * calm.heartbeatUs, toUs: reading.toUs };
-  const standing =
-    isLive || (reading.areAllThere && calm.holds(span, "members")) ? whereaboutsOf(evidence, machine, span) : null;
+  const isCurrent = isLive || (reading.areAllThere && calm.holds(span, "members"));
+  const standing = scene.judges("P4 a machine's presence had time to spread", isCurrent)
+    ? whereaboutsOf(evidence, machine, span)
+    : null;
   if (isLive && shown.isRough) fail("has asked the bolt, and knows only roughly when it saw");
   if (standing?.reachability === undefined || standing.session.server.id !== row.bolt) return;
   if (shown.agent === undefined || shown.seenMs === null) return fail("knows nothing of the agent of");
@@ -51,7 +53,8 @@ export function judgePresence(
     session.silences.findLast(({ fromUs }) => fromUs <= span.toUs)?.fromUs ?? span.fromUs,
   );
   const lately = { fromUs: heardUs - calm.settlingUs("fleet"), toUs: Infinity };
-  if (scene.struck.excuses("clock", [session.server, reading.server], lately)) return;
+  const wasClockSet = scene.struck.excuses("clock", [session.server, reading.server], lately);
+  if (!scene.judges("P4 no clock was set since a check-in", !wasClockSet)) return;
   const { least, most } = seenBounds(standing, span, shown.isRough);
   if (seenMs < least - slackMs || seenMs > most + slackMs) fail("is wrong about the last check-in of");
   if (standing.reachability === "offline" && row.offlineSinceMs !== seenMs) fail("does not say since when it misses");

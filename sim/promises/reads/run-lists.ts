@@ -57,7 +57,9 @@ function judgeNotFound(evidence: Evidence, reading: ReadingOf<"run-show", "refus
   const { scene, calm } = evidence;
   const { server, request, answer } = reading;
   const { code } = answer.refusal;
-  if (code !== "RUN_UNKNOWN" && (code !== "ANSWERS_MISSING" || !calm.wasLeftAlone(server.name, reading))) return;
+  if (code !== "RUN_UNKNOWN" && code !== "ANSWERS_MISSING") return;
+  const canReadOwn = code === "RUN_UNKNOWN" || calm.wasLeftAlone(server.name, reading);
+  if (!scene.judges("P4 a bolt that finds no run could read its own", canReadOwn)) return;
   const isCopyEnough = mayHaveDeadBolt(evidence, reading) && !(reading.areAllThere && calm.holds(reading, "members"));
   const bolts = reading.members.map((bolt): EnvoySource => {
     const live = { bolt, name: "", source: "live", ageMs: 0, version: null, why: null } as const;

@@ -96,11 +96,10 @@ function judgeLastSeen({ scene, calm }: Evidence, server: SimProcess, row: Envoy
   const { processes, loop } = scene.world;
   const areAllThere = processes.every((one) => one.genesis() === null || one.outline()?.phase === "member");
   if (!areAllThere || scene.history.hasRewoundSince(machine.knownUs)) return;
-  if (
+  const isBlurred =
     scene.struck.excuses("agent image", [machine.agent]) ||
-    scene.struck.excuses("clock", [server, { id: row.bolt }, ...boltsOf(machine)])
-  )
-    return;
+    scene.struck.excuses("clock", [server, { id: row.bolt }, ...boltsOf(machine)]);
+  if (!scene.judges("P5 no clock or image blurs when a machine was last heard", !isBlurred)) return;
   const heardUs = Math.max(machine.enrolledUs, machine.sessions.at(-1)?.toUs ?? 0);
   const isExact = calm.isClear({ fromUs: machine.knownUs, toUs: loop.nowUs }, "servers");
   const clocksAt = (atUs: number): number[] => processes.map(({ clock }) => clock.wallMs(Math.max(0, atUs)));
@@ -140,7 +139,8 @@ function judgeSums(evidence: Evidence, server: SimProcess, rows: readonly EnvoyR
     counted.length - left.filter(({ envoy, bolt }) => scene.world.envoyById(envoy)?.hasSignedOff(bolt)).length;
   const isRight = seats <= due && seats >= counted.length - left.length;
   const mayBeLost = seats > due && seats <= counted.length && scene.world.calm.had("server");
-  if (isRight || mayBeLost || (license.mode !== "local" && (isCapped || hasLostBolt))) return;
+  const mayDiffer = mayBeLost || (license.mode !== "local" && (isCapped || hasLostBolt));
+  if (!scene.judges("P6 a license can count every listed machine", !mayDiffer) || isRight) return;
   const forgotten = rows.filter((row) => hasForgotten(evidence, server, row)).length;
   const areForgotten = seats < due && seats + forgotten >= due;
   if (scene.judges("P6 no restore has lost a seat", !areForgotten, "silent-machine-forgotten", [server]))

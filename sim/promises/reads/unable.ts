@@ -18,7 +18,8 @@ export function judgeUnable(evidence: Evidence): void {
     const span = { fromUs: sentUs - 8 * calm.heartbeatUs, toUs: answeredUs ?? sentUs };
     const isOneSpanner = scene.world.processes.length === 1 || answer.row !== null;
     const isToday = earlierReleaseOf(scene.scenario) === null;
-    if (!had.has("alpine") || !isOneSpanner || !isToday || !calm.holds(span, "members")) continue;
+    if (!had.has("alpine") || !isOneSpanner || !isToday) continue;
+    if (!scene.judges("P4 the facts of machines had spread before a publish", calm.holds(span, "members"))) continue;
     const policy = decodePolicy(request.policy);
     if (policy instanceof Malformed) continue;
     const failing = [...scene.machines.known.values()].flatMap((machine) => {

@@ -155,10 +155,8 @@ export class FirstBoots implements RolloutJudge {
   /** In a scale-out, the others are answered while the first boot waits for the disk. Returns whether it is judged. */
   #judgePassedBy({ rollout, machine, server, atUs }: Boot): boolean {
     if (this.#nowUs < atUs + 1_000_000) return false;
-    if (
-      !this.#isTried(rollout, machine) &&
-      this.#scene.world.calm.isClear({ fromUs: atUs, toUs: this.#nowUs }, "servers")
-    )
+    const isDue = this.#scene.world.calm.isClear({ fromUs: atUs, toUs: this.#nowUs }, "servers");
+    if (this.#scene.judges("R1 all bolts were sound at a first boot", isDue) && !this.#isTried(rollout, machine))
       this.#scene.fail("R1", server, `tries no first boot of ${rollout.name} on ${machine.hostname}`);
     return true;
   }

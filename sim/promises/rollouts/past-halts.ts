@@ -90,7 +90,8 @@ export class PastHalts implements Judge {
     const halts = to.status()?.rollout?.halts ?? [];
     if (to.build !== thisBuild || halts.length === 0 || halts.length >= listedMax) return;
     // A bolt that has lost the base takes all of the halted version for its changes.
-    if (this.#scene.world.calm.had(/^disk-rot$/u) || this.#scene.history.rewinds.length > 0) return;
+    const mayLackBase = this.#scene.world.calm.had(/^disk-rot$/u) || this.#scene.history.rewinds.length > 0;
+    if (!this.#scene.judges("P2 a bolt that refuses a publish has its base", !mayLackBase)) return;
     const isCleared = halts.every(
       ({ why, machines, hostnames }) =>
         why !== "order" &&

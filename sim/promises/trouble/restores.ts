@@ -15,6 +15,7 @@ import type { SentRequest } from "../../invariants/oracle.ts";
 import { isDryRun, outcomeOf, type Rewind } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { fingerprintFor } from "../policy/catalog-twin.ts";
+import { staleIntervals } from "../../world/calm.ts";
 
 const heldOrders = /^(?:invite|pin|return|leave|rollout-resume|rollout-skip|unfreeze|release|recovery-replace)$/u;
 const urgentOrders =
@@ -109,7 +110,7 @@ export class Restores implements Judge {
   #onStart(server: SimProcess, { boot }: Extract<Input, { type: "start" }>): void {
     const rewind = this.#scene.history.rewinds.findLast((one) => one.server === server);
     const { catchUpUs, staleAfterUs, tier1Us } = boot.config;
-    const spanUs = catchUpUs ?? Math.min(staleAfterUs ?? 3 * tier1Us, waitMaxUs);
+    const spanUs = catchUpUs ?? Math.min(staleAfterUs ?? staleIntervals * tier1Us, waitMaxUs);
     this.#waits.set(server, { fromUs: this.#scene.world.loop.nowUs, spanUs });
     if (rewind === undefined) return;
     if (isBefore030(server.build.release)) rewind.isTold = false;
@@ -176,7 +177,8 @@ export class Restores implements Judge {
       );
     });
     if (isUrgent(request)) this.#scene.fail("P2", to, `holds ${request.type} for a restore, although that never waits`);
-    else if (!isWaiting) this.#scene.fail("P2", to, `holds ${request.type} for a restore, although the wait is over`);
+    else if (this.#scene.judges("P2 the wait after a restore is surely over", !isWaiting))
+      this.#scene.fail("P2", to, `holds ${request.type} for a restore, although the wait is over`);
   }
 
   #judgeWarning(server: SimProcess): void {
