@@ -9,7 +9,7 @@
  *                        <--     keepalive                          now the connection is open
  */
 import { EventEmitter } from "node:events";
-import { connect as connectTcp, isIP, type Socket } from "node:net";
+import { connect as connectTcp, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { create } from "@bufbuild/protobuf";
 import { HelloProofSchema, PeerMessageSchema, type PeerMessage } from "../../src/core/wire/gen/spanner_pb.ts";
@@ -18,6 +18,7 @@ import type { IpRoute } from "./dial.ts";
 import { MessageReader, withHead } from "./length-prefix.ts";
 import { Pipe, type Duplex } from "./pipe.ts";
 import { decode, encode, messageBytesMax } from "./service.ts";
+import { serverNameOf } from "../../src/adapters/os/tls-handshake.ts";
 
 export const bulkProtocol = "vigo-bulk/1";
 /** The time to open a bulk connection, on a line that may be full. */
@@ -39,10 +40,9 @@ export function dialBulk(
   done: (pipe: Pipe | null) => void,
 ): void {
   const socket = connectTcp({ host: ip, port, noDelay: true });
-  const name = isIP(host) === 0 ? { servername: host } : {};
   // No authority counts here, and without the empty list Node would read all that it knows.
   const fixed = { ca: [], ALPNProtocols: [bulkProtocol], minVersion: "TLSv1.3" as const, rejectUnauthorized: false };
-  const tls = connectTls({ socket, ...fixed, ...name });
+  const tls = connectTls({ socket, ...fixed, ...serverNameOf(host) });
   const pipe = bulkPipe(tls, socket);
   const finish = (open: Pipe | null): void => {
     clearTimeout(timer);

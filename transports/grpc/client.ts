@@ -3,7 +3,7 @@
  * take much of their start and their memory. It never connects a second time, and repeats no call.
  */
 import { connect as connectHttp2, type ClientHttp2Session } from "node:http2";
-import { isIP, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import { connect as connectTls, createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
 import { handshakeHangs } from "../../src/adapters/os/connection-error.ts";
 import { WrongIdentity } from "../../src/adapters/os/dialer.ts";
@@ -11,6 +11,7 @@ import { TransferTimer } from "../../src/adapters/os/transfer-timer.ts";
 import { msAtLeastRate } from "../../src/core/kernel/transfer.ts";
 import { ClientCall, type CallOptions } from "./client-call.ts";
 import { proofBytes } from "./bolt-proof.ts";
+import { serverNameOf } from "../../src/adapters/os/tls-handshake.ts";
 
 interface PemTls {
   readonly cert: string;
@@ -80,8 +81,7 @@ export class GrpcClient {
   static connect(options: ClientOptions): Promise<GrpcClient> {
     const { line, host, port, tls, accepts, handshakeMs } = options;
     return new Promise((resolve, reject) => {
-      const name = isIP(host) === 0 ? { servername: host } : {};
-      const socket = connectTls({ socket: line, host, ...name, ...pinnedTls, ...groups, ...tls });
+      const socket = connectTls({ socket: line, host, ...serverNameOf(host), ...pinnedTls, ...groups, ...tls });
       const fail = (error: Error): void => {
         clearTimeout(timer);
         socket.destroy();

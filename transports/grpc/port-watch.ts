@@ -7,11 +7,9 @@
  *
  * A peer chooses its own addresses. So it learns only whether its own certificate was found there, and never the cause.
  */
-import { isIP, type Socket } from "node:net";
-import { connect } from "node:tls";
+import type { Socket } from "node:net";
 import type { MachineContact, PortReading } from "../../src/adapters/checks/port-checks.ts";
-import { handshakeHangs } from "../../src/adapters/os/connection-error.ts";
-import { WrongIdentity, dial, joinAddress, openTcp, type DialFailed } from "../../src/adapters/os/dialer.ts";
+import { dial, joinAddress, openTcp, type DialFailed } from "../../src/adapters/os/dialer.ts";
 import { systemCode } from "../../src/adapters/os/refused.ts";
 import { serverAddresses } from "../../src/adapters/yaml/ip-address.ts";
 import type { PeerAddress } from "../../src/core/bolt/machine.ts";
@@ -19,6 +17,7 @@ import type { BoltId } from "../../src/core/kernel/id.ts";
 import { MachineContact as WireContact } from "../../src/core/wire/gen/spanner_pb.ts";
 import { faultOf } from "./certificate.ts";
 import type { PeerStream, PortNote } from "./peer-stream.ts";
+import { secured } from "../../src/adapters/os/tls-handshake.ts";
 
 /** All in ms. */
 export interface PortTimes {
@@ -187,23 +186,16 @@ function tell(stream: PeerStream, told: PortNote, verdict: Verdict | null, conta
 }
 
 /** Resolves if the server at the other end has the peer's certificate. It closes the socket in any case. */
-function checkCertificate(socket: Socket, host: string, peer: PeerAddress, timeoutMs: number): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const name = isIP(host) === 0 ? { servername: host } : {};
+async function checkCertificate(line: Socket, host: string, peer: PeerAddress, timeoutMs: number): Promise<void> {
+  const socket = await secured(line, {
+    host,
+    timeoutMs,
     // No authority counts here, and without the empty list Node would read all that it knows.
-    const tls = connect({ socket, ...name, ca: [], ALPNProtocols: ["h2"], rejectUnauthorized: false });
-    const end = (error?: Error): void => {
-      clearTimeout(timer);
-      tls.destroy();
-      if (error === undefined) resolve();
-      else reject(error);
-    };
-    const timer = setTimeout(() => end(new Error(handshakeHangs)), timeoutMs);
-    tls.on("error", end).once("close", () => end(new Error("connection closed")));
-    tls.once("secureConnect", () => {
-      const certificate = tls.getPeerX509Certificate();
-      const fault = certificate === undefined ? "it shows no certificate" : faultOf(certificate, peer);
-      end(fault === undefined ? undefined : new WrongIdentity(fault));
-    });
+    tls: { ca: [], ALPNProtocols: ["h2"] },
+    faultOf: (shown) => {
+      const certificate = shown.getPeerX509Certificate();
+      return certificate === undefined ? "it shows no certificate" : faultOf(certificate, peer);
+    },
   });
+  socket.destroy();
 }

@@ -10,8 +10,8 @@
 import { X509Certificate, createHash } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import { request } from "node:https";
-import { isIP, type Socket } from "node:net";
-import { connect, type TLSSocket } from "node:tls";
+import type { Socket } from "node:net";
+import type { TLSSocket } from "node:tls";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
 import { serverAddresses } from "../../src/adapters/yaml/ip-address.ts";
 import { toMs, type Micros } from "../../src/core/kernel/time.ts";
@@ -20,16 +20,10 @@ import type { JoinAddress } from "../../src/core/rooms/context.ts";
 import { frameBytesMax } from "../../src/core/wire/frame.ts";
 import { connectionErrorText, handshakeHangs } from "../../src/adapters/os/connection-error.ts";
 import { TransferTimer } from "../../src/adapters/os/transfer-timer.ts";
-import {
-  WrongIdentity,
-  anyAddress,
-  dial,
-  joinAddress,
-  openTcp,
-  type DialFailed,
-} from "../../src/adapters/os/dialer.ts";
+import { anyAddress, dial, joinAddress, openTcp, type DialFailed } from "../../src/adapters/os/dialer.ts";
 import { hostOf, portOf } from "../../src/adapters/os/proxy-settings.ts";
 import { systemCode } from "../../src/adapters/os/refused.ts";
+import { secured } from "../../src/adapters/os/tls-handshake.ts";
 
 /** The pin is the SHA-256 of the public key, hex; with null, any server is accepted. */
 export interface JoinCall extends JoinAddress {
@@ -51,7 +45,7 @@ export async function callJoinPort(call: JoinCall): Promise<CarrierOutcome> {
     filter: call.linkLocal ? anyAddress : { ...serverAddresses, perNameMax: Infinity },
     connectMs: timeoutMs,
     open: openTcp,
-    greet: (line, { host }) => secured(line, host, call.pin, timeoutMs),
+    greet: (line, { host }) => pinned(line, host, call.pin, timeoutMs),
   }).catch(failureOf);
   if ("ok" in dialed) return dialed;
   const deadline = new AbortController();
@@ -75,30 +69,11 @@ function urlOf(text: string): URL | undefined {
   return url?.protocol === "https:" && url.username === "" && url.password === "" ? url : undefined;
 }
 
-/** Begins TLS, and checks the pin. A failure closes the line. */
-function secured(line: Socket, host: string, pin: string | null, timeoutMs: number): Promise<TLSSocket> {
-  return new Promise((resolve, reject) => {
-    const socket = connect({
-      host,
-      socket: line,
-      // Nobody vouches for a stranger's certificate: the pin does, or the signatures in the answer.
-      rejectUnauthorized: false,
-      ...(isIP(host) === 0 ? { servername: host } : {}),
-    });
-    const fail = (error: Error): void => {
-      clearTimeout(timer);
-      reject(error);
-      socket.destroy();
-    };
-    const timer = setTimeout(() => fail(new Error(handshakeHangs)), timeoutMs);
-    socket.on("error", fail);
-    socket.once("close", () => fail(new Error("connection closed")));
-    socket.once("secureConnect", () => {
-      clearTimeout(timer);
-      if (pin === null || pinOf(socket) === pin) resolve(socket);
-      else fail(new WrongIdentity("it shows another TLS key than the pinned one"));
-    });
-  });
+/** Begins TLS. Without a pin, the signatures in the answer vouch for the server. */
+function pinned(line: Socket, host: string, pin: string | null, timeoutMs: number): Promise<TLSSocket> {
+  const faultOf = (socket: TLSSocket): string | undefined =>
+    pin === null || pinOf(socket) === pin ? undefined : "it shows another TLS key than the pinned one";
+  return secured(line, { host, timeoutMs, faultOf });
 }
 
 function exchange(

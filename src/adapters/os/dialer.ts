@@ -60,12 +60,15 @@ export class DialFailed extends Error {
   override readonly name: string = "DialFailed";
   /** The error that says most about the first name. */
   override readonly cause: Error;
+  /** The errors of all addresses. */
+  readonly errors: readonly Error[];
   /** Whether any address has shown another key. */
   readonly isWrongIdentity: boolean;
 
   constructor(names: readonly Name[]) {
     super(failureText(names));
     this.cause = names[0]?.failures.toSorted((a, b) => b.weight - a.weight)[0]?.error ?? new Error(this.message);
+    this.errors = names.flatMap(({ failures }) => failures.map(({ error }) => error));
     this.isWrongIdentity = names.some(showsAnotherKey);
   }
 }
