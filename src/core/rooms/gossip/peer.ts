@@ -10,7 +10,7 @@ import type { BoltId } from "../../kernel/id.ts";
 import { after, between, micros, ofMs, type Micros } from "../../kernel/time.ts";
 import type { Write } from "../../protocol/durable.ts";
 import type { RosterView } from "../../roster/view.ts";
-import type { World } from "../context.ts";
+import { staleIntervals, type World } from "../context.ts";
 import { gossipSpans, type GossipRoom, type GossipContext, type HighWaterMark, type Peer } from "./state.ts";
 import { hasPeers } from "../../roster/pairs.ts";
 
@@ -75,7 +75,7 @@ export function clampInterval(interval: Micros): Micros {
  */
 export function staleAfter(peer: Peer, world: World): Micros {
   if (world.config.staleAfterUs !== null) return world.config.staleAfterUs;
-  return micros(3 * (peer.newest === null ? clampInterval(world.config.tier1Us) : intervalOf(peer)));
+  return micros(staleIntervals * (peer.newest === null ? clampInterval(world.config.tier1Us) : intervalOf(peer)));
 }
 
 /**

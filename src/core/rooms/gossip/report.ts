@@ -10,7 +10,7 @@ import type { Addresses } from "../../roster/row.ts";
 import type { Member } from "../../roster/view.ts";
 import { noEnvoys } from "../../protocol/fleet.ts";
 import type { BoltReport, Mark } from "../../protocol/status.ts";
-import type { World } from "../context.ts";
+import { staleIntervals, type World } from "../context.ts";
 import { ageOf, clampInterval, intervalOf, isFresh, isSeated, staleAfter } from "./peer.ts";
 import { isDuplicate } from "./received-beacons.ts";
 import { hearsByMulticast } from "./links.ts";
@@ -103,7 +103,7 @@ function ownReport(room: GossipRoom, member: Member, disputed: Disputed, world: 
     marks,
     counters: world.counters,
     ageMs: 0,
-    staleAfterMs: toMs(world.config.staleAfterUs ?? micros(3 * interval)),
+    staleAfterMs: toMs(world.config.staleAfterUs ?? micros(staleIntervals * interval)),
     intervalMs: toMs(world.config.tier1Us),
     heardBy: "none",
     linkUp: null,

@@ -19,12 +19,10 @@
 import type { BoltId } from "../../../kernel/id.ts";
 import { cover } from "../../../kernel/coverage.ts";
 import { after, earliest, micros, ofMs, type Micros } from "../../../kernel/time.ts";
-import type { WaitsView, World } from "../../context.ts";
+import { staleIntervals, type WaitsView, type World } from "../../context.ts";
 import type { EnvoysRoom } from "../state.ts";
 import type { CatchUp, ParkedRequest, RunningExchange } from "./removals-state.ts";
 
-/** Intervals after which a silent bolt is stale, unless server.yaml sets a time. */
-const staleIntervals = 3;
 /** However long `stale_after` is, a bolt that restarts alone is out of service no longer than this. */
 const holdMax = ofMs(300_000);
 const enoughPeers = 3;
