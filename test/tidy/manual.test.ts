@@ -5,9 +5,22 @@ import { loadSources, resolve, type Source } from "./source.ts";
 
 const top = new URL("../../", import.meta.url);
 const readme = { path: "README.md", text: readFileSync(new URL("README.md", top), "utf8") };
-const pages = [readme, ...loadSources(["docs"], [".md"])];
+const pages = [readme, ...loadSources(["docs", "sim", "test/rules"], [".md"])];
 const textOf = (path: string): string => pages.find((page) => page.path === path)?.text ?? "";
 const withoutBlocks = (text: string): string => text.replaceAll(/^```.*?^```/gmsu, "");
+
+/** Released programs and the files that they install name these pages. The pointers only lead to another page. */
+const pointers = [
+  "OPERATING",
+  "RULES",
+  "SCENARIOS",
+  "operating/monitoring",
+  "reference/alerts",
+  "testbed/scenarios",
+].map((name) => `docs/${name}.md`);
+const printed = ["README", "contributing/rules", "operating/backup", "operating/server", "simulator/scenarios"].map(
+  (name) => `docs/${name}.md`,
+);
 
 function linksOf({ path, text }: Source): { file: string; anchor: string | undefined }[] {
   const prose = withoutBlocks(text).replaceAll(/`[^`\n]*`/gu, "");
@@ -36,6 +49,10 @@ test("TI-25 every link leads to a file, and to a heading in it", () => {
   expect(broken).toEqual([]);
 });
 
+test("TI-25 every path that a release prints still has a page", () => {
+  expect([...printed, ...pointers].filter((path) => textOf(path) === "")).toEqual([]);
+});
+
 test("TI-25 the pages of the npm package link only to files of that package", () => {
   const { files } = JSON.parse(readFileSync(new URL("package.json", top), "utf8")) as { files: string[] };
   // npm always adds these two.
@@ -49,8 +66,6 @@ test("TI-25 the pages of the npm package link only to files of that package", ()
 
 test("TI-25 the index links every page of the manual", () => {
   const index = "docs/README.md";
-  // Released programs and files name these, which only point to another page.
-  const pointers = ["docs/operating/monitoring.md", "docs/reference/alerts.md", "docs/testbed/scenarios.md"];
   const linked = new Set([
     index,
     ...pointers,
@@ -63,7 +78,8 @@ test("TI-25 the index links every page of the manual", () => {
 test("TI-25 each part of the index lists the pages of the folder that has its name", () => {
   const [, ...parts] = textOf("docs/README.md").split(/^## /mu);
   const strays = parts.flatMap((part) => {
-    const folder = `docs/${part.slice(0, part.indexOf("\n")).toLowerCase()}/`;
+    const name = part.slice(0, part.indexOf("\n")).toLowerCase();
+    const folder = `docs/${name === "appendix" ? "reference" : name}/`;
     const entries = { path: "docs/README.md", text: part.match(/^[|-] .*/gmu)?.join("\n") ?? "" };
     return linksOf(entries).filter(({ file }) => /^docs\/.+\/.+\.md$/u.test(file) && !file.startsWith(folder));
   });

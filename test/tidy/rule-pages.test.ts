@@ -1,26 +1,29 @@
 /** Rules and tests name each other, and tests are written so that they can fail. */
 import { expect, test } from "vitest";
 import { citationFindings, indexFindings, ruleFindings, sentenceFindings, testStyleFindings } from "./rule-pages.ts";
-import { loadProject, loadSources } from "./source.ts";
+import { loadProject, loadSources, loadText } from "./source.ts";
 import { threatFindings } from "./threat-page.ts";
 
 const page = { path: "docs/contributing/rules/A.md", text: "# A\n\n- **AA-1** One.\n- **AA-2** Two, see AA-1.\n" };
 const tests = (text: string): { path: string; text: string }[] => [{ path: "test/a.test.ts", text }];
 
+/** The folders of rules, each with its index. */
+const indexes = { "docs/contributing/rules": "docs/contributing/rules.md", "test/rules": "test/rules/README.md" };
+
 test("TI-17 TI-18 TI-24 hold in this tree", () => {
-  const pages = loadSources(["docs/contributing/rules"], [".md"]);
+  const pages = loadSources(Object.keys(indexes), [".md"]);
   const all = loadSources(["test"], [".ts"]);
   expect(pages.length).toBeGreaterThan(0);
   expect(ruleFindings(pages, all)).toEqual([]);
   expect(testStyleFindings(all)).toEqual([]);
-  const [threats] = loadSources(["docs/reference"], ["threats.md"]);
+  const [threats] = loadSources(["test/rules"], ["THREATS.md"]);
   expect(threats && threatFindings(threats, all)).toEqual([]);
 });
 
 test("TI-101 TI-102 hold in this tree", () => {
-  const pages = loadSources(["docs/contributing/rules"], [".md"]);
+  const pages = loadSources(Object.keys(indexes), [".md"]);
   expect(sentenceFindings(pages)).toEqual([]);
-  const others = loadSources(["docs", "scenarios", "src"], [".md", ".yaml", ".proto"]);
+  const others = loadSources(["docs", "scenarios", "sim", "src", "test/rules"], [".md", ".yaml", ".proto"]);
   expect(citationFindings(pages, [...loadProject(), ...others])).toEqual([]);
 });
 
@@ -49,13 +52,13 @@ test("TI-102 an unknown id is found in a comment, a scenario and a page, and not
   ]);
 });
 
-test("TI-17 the index of rules links every page", () => {
-  const [index] = loadSources(["docs/contributing"], ["rules.md"]);
-  expect(index && indexFindings(index, loadSources(["docs/contributing/rules"], [".md"]))).toEqual([]);
+test.each(Object.entries(indexes))("TI-17 the index of %s links every page", (folder, path) => {
+  const pages = loadSources([folder], [".md"]).filter((one) => one.path !== path);
+  expect(indexFindings({ path, text: loadText(path) }, pages)).toEqual([]);
 });
 
 test("TI-17 a page that the index does not link is found, and a link to no page", () => {
-  const index = { path: "docs/contributing/rules.md", text: "[A](rules/A.md) [B](rules/B.md)" };
+  const index = { path: "docs/contributing/rules.md", text: "| [A](rules/A.md) |\n| [B](rules/B.md) |" };
   const other = { path: "docs/contributing/rules/C.md", text: "# C" };
   expect(indexFindings(index, [page, other])).toEqual([
     "TI-17 docs/contributing/rules.md links every page: not docs/contributing/rules/C.md",

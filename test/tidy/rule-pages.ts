@@ -1,9 +1,9 @@
 /**
- * Checks the rules of docs/contributing/rules: each has a test whose title begins with its id (TI-17) and is one short sentence
+ * Checks the rules of docs/contributing/rules and test/rules: each has a test whose title begins with its id (TI-17) and is one short sentence
  * (TI-101), and every id that is cited exists (TI-102). It also finds what tests may not use (TI-18).
  */
 import ts from "typescript";
-import { lineOf, walk, type Source } from "./source.ts";
+import { lineOf, resolve, walk, type Source } from "./source.ts";
 import { proseOf } from "./wording.ts";
 
 /** What a test is called, and its file and line. */
@@ -69,7 +69,7 @@ export function citationFindings(pages: readonly Source[], sources: readonly Sou
 /** Pages that the index does not link, and links of the index that lead nowhere. */
 export function indexFindings(index: Source, pages: readonly Source[]): string[] {
   const linked = new Set(
-    [...index.text.matchAll(/\]\((rules\/[^)]+)\)/g)].map(([, target]) => `docs/contributing/${target ?? ""}`),
+    [...index.text.matchAll(/^\| \[\w+\]\(([^)]+)\)/gm)].map(([, target = ""]) => resolve(index.path, target)),
   );
   const paths = new Set(pages.map(({ path }) => path));
   return [

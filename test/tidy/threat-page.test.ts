@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { threatFindings } from "./threat-page.ts";
 
 const findings = (rows: readonly string[], ...titles: string[]): string[] =>
-  threatFindings({ path: "docs/reference/threats.md", text: `# Threats\n\n${rows.join("\n")}\n` }, [
+  threatFindings({ path: "test/rules/THREATS.md", text: `# Threats\n\n${rows.join("\n")}\n` }, [
     { path: "test/a.test.ts", text: titles.map((title) => `test(${title}, f);`).join("\n") },
   ]);
 const one = "| T1 | A thief comes. | The door is shut. | AA-1, AA-2 |";
@@ -15,7 +15,7 @@ test("TI-24 threats count wherever they stand in a title, in templates too", () 
 
 test("TI-24 a threat that the page does not explain is found", () => {
   expect(findings([one], '"AA-1 AA-2 T1 hold"', '"AA-1 T3 holds"')).toEqual([
-    "TI-24 docs/reference/threats.md explains what titles name: not T3 of test/a.test.ts:2",
+    "TI-24 test/rules/THREATS.md explains what titles name: not T3 of test/a.test.ts:2",
   ]);
 });
 
@@ -29,6 +29,6 @@ test("TI-24 a threat without a test is open, and one with a test is not", () => 
 test("TI-24 a rule without a test for its threat is found, and a threat explained twice", () => {
   expect(findings([one, one.replace(", AA-2", "")], '"AA-1 T1 holds"', '"AA-2 holds"')).toEqual([
     "TI-24 no title names both threat and rule: T1 and AA-2",
-    "TI-24 a threat is explained once: T1 is in docs/reference/threats.md again",
+    "TI-24 a threat is explained once: T1 is in test/rules/THREATS.md again",
   ]);
 });

@@ -1,5 +1,5 @@
 /**
- * Threats and tests belong together (TI-24): docs/reference/threats.md explains every threat that the title of a test names,
+ * Threats and tests belong together (TI-24): test/rules/THREATS.md explains every threat that the title of a test names,
  * beside rules whose tests name it too, and says which threats are still open.
  */
 import { idsOf, titlesOf } from "./rule-pages.ts";

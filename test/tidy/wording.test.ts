@@ -5,7 +5,7 @@ import { wordFindings } from "./wording.ts";
 
 test("TI-103 holds in this tree", () => {
   const product = loadProject().filter(({ path }) => !path.startsWith("test/"));
-  expect(wordFindings([...loadSources(["docs"], [".md"]), ...product])).toEqual([]);
+  expect(wordFindings([...loadSources(["docs", "sim", "test/rules"], [".md"]), ...product])).toEqual([]);
 });
 
 test("TI-103 a retired word is found in prose, and not in code, in backticks or in another word", () => {

@@ -1,5 +1,5 @@
 /**
- * Keeps a bolt from giving this machine a policy that its authors have not signed (docs/contributing/rules/AUTHORS.md). The agent
+ * Keeps a bolt from giving this machine a policy that its authors have not signed (test/rules/AUTHORS.md). The agent
  * saves the list of authors that it trusts, and the number of the newest release that it took. While authors are on, a
  * catalog passes only if they have signed it for this hostname, for a run or a dry run. It is saved before it passes.
  */

@@ -1,4 +1,4 @@
-/** The upgrade of an agent to the version of its bolt: what the two say to each other (docs/contributing/rules/VERSIONS.md). */
+/** The upgrade of an agent to the version of its bolt: what the two say to each other (test/rules/VERSIONS.md). */
 import { isOlderVersion, plainVersion } from "../kernel/software-version.ts";
 import type { Signing } from "../policy/signing.ts";
 

@@ -1,5 +1,5 @@
 /**
- * A joiner's proof: its own key and the token's both sign the same claim (docs/contributing/rules/WIRE.md WI-4). It is worthless
+ * A joiner's proof: its own key and the token's both sign the same claim (test/rules/WIRE.md WI-4). It is worthless
  * to anyone else, so any member may relay it.
  */
 import { Malformed } from "../kernel/bytes.ts";

@@ -1,6 +1,6 @@
 /**
  * The journal room: lists and verifies the journals of all bolts, and is a witness and a keeper of some. The bolt itself writes the
- * entries (bolt/journal-writer.ts). Rules: docs/contributing/rules/JOURNAL.md.
+ * entries (bolt/journal-writer.ts). Rules: test/rules/JOURNAL.md.
  */
 import { clonePlain, compareText } from "../../kernel/collections.ts";
 import type { Deadline } from "../../kernel/time.ts";
