@@ -92,8 +92,8 @@ export class OrdinaryDay implements RolloutJudge {
     const quietUs = loop.nowUs - Math.max(shown.sinceUs, account.overUs, account.heldUs, this.#trials.lastNoiseUs);
     const waveUs = (account.hasLosses ? 2 : 1) * (2 * longestBakeUs(rollout) + 6 * this.#checkinUs) + tenthsUs;
     if (quietUs < waveUs) return;
-    const isDue = calm.clearForUs("servers") >= waveUs + 4 * calm.heartbeatUs;
-    if (!this.#scene.judges("R6 all bolts were sound during an overdue wave", isDue)) return;
+    const areSound = calm.clearForUs("servers") >= waveUs + 4 * calm.heartbeatUs;
+    if (!this.#scene.judges("R6 all bolts were sound during an overdue wave", areSound)) return;
     shown.sinceUs = Infinity;
     fail(`does not pass wave ${brief.wave}`, `it is ${brief.state} after ${Math.round(quietUs / 1e6)}s without noise`);
   }
