@@ -17,6 +17,8 @@ import { listening } from "../support/file-server.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
 import { newTls } from "../support/peer-ends.ts";
 import { tempFolder } from "../support/temp-folder.ts";
+import { newSigner } from "../support/peer-ends.ts";
+import type { BoltId } from "../../src/core/kernel/id.ts";
 
 interface Bolt {
   readonly port: number;
@@ -26,18 +28,20 @@ interface Bolt {
 
 const ignore = (): void => undefined;
 
-async function forAgents(): Promise<Bolt> {
+/** `expected` replaces what the agent knows of the bolt. With `proven`, the agent asks for a proof of its key. */
+async function forAgents(expected = {}, proven?: Set<BoltId>): Promise<Bolt> {
   const { endpoint: direct, port } = await AgentPort.open();
   const { tls } = new TestAgent(1);
   const ask = async (host: string): Promise<string> => {
     const lines = new AgentConnections({
       tls,
+      proven,
       proxySettings: () => environmentSettings,
       connectMs: waitTimeoutMs,
       onPush: ignore,
       onLost: ignore,
     });
-    const endpoint = { ...direct, addresses: [`${host}:${port.port}`] };
+    const endpoint = { ...direct, ...expected, addresses: [`${host}:${port.port}`] };
     const outcome = await lines.send({
       endpoint,
       method: "CheckIn",
@@ -83,6 +87,12 @@ function leadingTo({ port }: Bolt): (socket: Duplex) => void {
 beforeEach(() => {
   for (const name of ["https_proxy", "HTTPS_PROXY", "no_proxy", "NO_PROXY"]) vi.stubEnv(name, undefined);
   onTestFinished(() => void vi.unstubAllEnvs());
+});
+
+test("an agent that the proxy leads to another server says that the bolt is unproven", async () => {
+  const stranger = await forAgents({ bolt: newSigner().id, tlsPin: "ab".repeat(32) }, new Set());
+  await useProxy(leadingTo(stranger));
+  expect(await stranger.ask("127.0.0.2")).toMatch(/BOLT_UNPROVEN.*through the proxy.*without the proxy/u);
 });
 
 describe.each([
