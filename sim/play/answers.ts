@@ -6,6 +6,7 @@ import type { AdminAnswer } from "../../src/core/protocol/admin.ts";
 import { firstPageRequest, type ReadSource } from "../../src/core/protocol/envoys.ts";
 import type { SimProcess } from "../world/process.ts";
 import { codeOf, type ScenarioRun, type OperatorAnswer } from "./scenario-run.ts";
+import { membersAmong } from "../invariants/facts.ts";
 
 type Envoys = Extract<AdminAnswer, { type: "envoys" }>;
 
@@ -31,7 +32,7 @@ export function compareAnswers(
   run.ask(on, firstPageRequest(source), (answer) => {
     if (answer.type !== "envoys") return onResult(codeOf(answer));
     const { vector } = answer;
-    const members = run.world.processes.filter((process) => process.status()?.phase === "member");
+    const members = membersAmong(run.world.processes);
     const orders = members.flatMap((process) => [
       { process, order: { ...firstPageRequest("local"), at: vector } },
       { process, order: { ...firstPageRequest("fanout"), at: vector } },

@@ -26,7 +26,10 @@ const providers: Readonly<Record<string, Part>> = {
   PolicyViews: "policy",
 };
 
-/** The views that one lower room may read all the same. `World.restore` is in no part, so any room may read it. */
+/**
+ * The views that one lower room may read all the same. `World.restore` is in no part, so any room may read it. What
+ * bolt/rooms.ts hands to a constructor is not checked: there `query` gets the pauses, which lists of machines show.
+ */
 const exceptions: Readonly<Record<string, string>> = {
   // A heartbeat announces the head of the fleet.
   fleetHead: "gossip",

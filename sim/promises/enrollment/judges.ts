@@ -16,6 +16,7 @@ import { Strangers } from "./strangers.ts";
 import { TokenAnswers } from "./token-answers.ts";
 import { Tokens } from "./tokens.ts";
 import { ephemeralJudges } from "../ephemeral/judges.ts";
+import { isServed } from "../machines/exchange.ts";
 
 export function enrollmentJudges(scene: Scene): Judge[] {
   const knowledge = new Knowledge(scene);
@@ -63,7 +64,7 @@ export function enrollmentJudges(scene: Scene): Judge[] {
     onBoltReply(envoy, by, request, reply) {
       const machine = applicants.get(envoy.id);
       if (machine === undefined) return;
-      if (request.type === "check-in" && (reply.type === "same" || reply.type === "policy")) {
+      if (request.type === "check-in" && isServed(reply)) {
         licenses.onServed(machine, by, request.held);
         strangers.onServed(machine, by);
         return removals.onServed(machine, by);

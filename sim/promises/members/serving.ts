@@ -12,6 +12,7 @@ import { isOutside } from "../enrollment/news.ts";
 import type { Judge, Scene } from "../judge.ts";
 import type { Placements } from "./placements.ts";
 import { rejects, type BoltView, type BoltViews } from "./bolt-views.ts";
+import { isServed } from "../machines/exchange.ts";
 
 export function servingJudge(scene: Scene, views: BoltViews, placements: Placements): Judge {
   let mayBeOut = false;
@@ -26,8 +27,8 @@ export function servingJudge(scene: Scene, views: BoltViews, placements: Placeme
     },
     onBoltReply({ hostname }, by, request, reply) {
       // A check-in with a receipt is answered after a write, and may have been decided long before.
-      const isServed = (reply.type === "same" || reply.type === "policy") && request.type === "check-in";
-      if (isServed && request.receipt === null && out.includes(by) && isOutside(by))
+      const wasServed = isServed(reply) && request.type === "check-in";
+      if (wasServed && request.receipt === null && out.includes(by) && isOutside(by))
         scene.fail("P2", by, `serves ${hostname}, although it knows that it is out of the spanner`, "authority");
       if (by.config.policyAccept === null) return;
       const named = boltsIn(reply);

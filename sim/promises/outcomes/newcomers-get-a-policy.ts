@@ -7,6 +7,7 @@ import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { isPublishing } from "../policy/publications.ts";
 import { fingerprintFor } from "../policy/catalog-twin.ts";
+import { isServed } from "../machines/exchange.ts";
 
 export function newcomersGetAPolicy(scene: Scene): Judge {
   const { world, history } = scene;
@@ -29,8 +30,7 @@ export function newcomersGetAPolicy(scene: Scene): Judge {
 
   return {
     onBoltReply: (envoy, by, request, reply) => {
-      if (!envoy.isEphemeral || request.type !== "check-in" || (reply.type !== "same" && reply.type !== "policy"))
-        return;
+      if (!envoy.isEphemeral || request.type !== "check-in" || !isServed(reply)) return;
       if (request.fingerprint !== "" || (reply.type === "policy" && reply.catalog !== null))
         return void emptySinceUs.delete(envoy);
       const { nowUs } = world.loop;

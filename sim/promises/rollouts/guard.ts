@@ -20,6 +20,7 @@ import type { MachineHistory } from "../machines/machine-history.ts";
 import type { Rollout } from "./rollout.ts";
 import type { Rollouts } from "./rollouts.ts";
 import { stated } from "./plan-twin.ts";
+import { isServed } from "../machines/exchange.ts";
 
 const trialUsMax = 60_000_000;
 const withoutInverse: ReadonlySet<string> = new Set(["package", "command", "user", "group"]);
@@ -156,7 +157,7 @@ export class Guards implements Judge {
     watched.trialsUs.length = 0;
     watched.waitedUs =
       reply.type === "wait" ? this.#scene.world.loop.nowUs + longestWaitShare * 1_000 * reply.retryMs : 0;
-    if ((reply.type !== "same" && reply.type !== "policy") || request.type !== "check-in") return;
+    if (!isServed(reply) || request.type !== "check-in") return;
     // A machine without a line makes no run that would show the change.
     if (reply.type === "policy" && reply.catalog === null) watched.settled = null;
     const { spell } = watched;

@@ -12,6 +12,7 @@ import type { MachineHistory } from "../machines/machine-history.ts";
 import type { Paces } from "./paces.ts";
 import { stated } from "./plan-twin.ts";
 import { bakeShare, type Rollout } from "./rollout.ts";
+import { isServed } from "../machines/exchange.ts";
 
 /** An agent whose stream has ended is not offline before this time, unless it has missed its check-ins. */
 const comeBackUs = 10_000_000;
@@ -77,7 +78,7 @@ export class HarmBound {
     this.#hasSignedOff ||= reply.type === "left";
     this.#mayHaveReached ||= bakeShare * (this.#nowUs - this.givenUs) < this.rollout.guardUs;
     if (request.type === "report" && reply.type === "noted") return this.#onRun(request.run);
-    if (request.type === "check-in" && (reply.type === "same" || reply.type === "policy")) this.#onCheckIn(request);
+    if (request.type === "check-in" && isServed(reply)) this.#onCheckIn(request);
     return true;
   }
 

@@ -17,6 +17,7 @@ import { HarmBound } from "./harm-bound.ts";
 import { Paces } from "./paces.ts";
 import type { Rollout } from "./rollout.ts";
 import type { RolloutJudge, RolloutView } from "./rollouts.ts";
+import { isServed } from "../machines/exchange.ts";
 
 /** One process of a server. */
 interface Life {
@@ -83,12 +84,12 @@ export class HarmBounds implements RolloutJudge {
   }
 
   onBoltReply({ id }: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
-    const isServed = reply.type === "same" || reply.type === "policy";
-    if (isServed) this.#paces.onServed(id, this.#scene.world.loop.nowUs);
+    const wasServed = isServed(reply);
+    if (wasServed) this.#paces.onServed(id, this.#scene.world.loop.nowUs);
     const harmBound = this.#open.get(id);
     if (harmBound === undefined) return;
     const isOver =
-      by === harmBound.server ? !harmBound.onReply(request, reply) || (isServed && harmBound.isLeaving) : isServed;
+      by === harmBound.server ? !harmBound.onReply(request, reply) || (wasServed && harmBound.isLeaving) : wasServed;
     if (isOver) this.#open.delete(id);
   }
 

@@ -9,6 +9,7 @@ import type { Scene } from "../judge.ts";
 import type { MachineHistory } from "../machines/machine-history.ts";
 import type { Rollout } from "./rollout.ts";
 import type { RolloutJudge, RolloutView } from "./rollouts.ts";
+import { isServed } from "../machines/exchange.ts";
 
 /** The longest run. */
 const runUs = 2_100_000;
@@ -157,7 +158,7 @@ export class Trials implements RolloutJudge {
     const trial = this.#trials.get(envoy);
     if (request.type === "report" && reply.type === "noted") trial?.onReported(request.run.startedMs, world.loop.nowUs);
     const machine = this.#scene.machines.of(envoy);
-    if (machine === undefined || !envoy.isUp() || (reply.type !== "same" && reply.type !== "policy")) return;
+    if (machine === undefined || !envoy.isUp() || !isServed(reply)) return;
     this.#heardLives.set(envoy, envoy.life());
     if (trial === undefined || trial.hasBaked) return;
     // A bake is complete once a further run has passed, and the check-in after that has shown it.

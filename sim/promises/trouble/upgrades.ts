@@ -18,6 +18,7 @@ import type { SimProcess } from "../../world/process.ts";
 import type { Audit, SentRequest } from "../../invariants/oracle.ts";
 import { outcomeOf } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
+import { isServed } from "../machines/exchange.ts";
 
 /** An agent may be silent for 90 s, and take 30 minutes; clocks drift by a tenth at most. */
 const silenceUs = { least: 80_000_000, most: 101_000_000 };
@@ -101,7 +102,7 @@ export class Upgrades implements Judge {
     if (process?.epoch !== by.epoch() || (process.isStopping && reply.type === "wait")) return;
     const dealings = this.#dealings(by, envoy.id);
     const target = process.version;
-    if (request.type === "check-in" && (reply.type === "same" || reply.type === "policy")) {
+    if (request.type === "check-in" && isServed(reply)) {
       const version = request.software?.version ?? null;
       if (dealings.shown?.version !== version || dealings.shown.hostname !== request.hostname)
         Object.assign(dealings, { shown: { version, hostname: request.hostname }, changedUs: this.#nowUs() });

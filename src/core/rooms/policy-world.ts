@@ -1,6 +1,7 @@
 /**
  * What the rooms policy, rollouts, pauses and delivery read of each other. They need each other in a circle, so
- * no constructor could pass them. Restore and status read these views too; the spanner and the fleet cannot (TI-28).
+ * no constructor could pass them. Restore and status read these views too; the spanner and the fleet cannot (TI-28),
+ * except that the constructor of `query` is handed the pauses, which lists of machines show.
  */
 import type { BaseLack, RecordedAct, VersionFor } from "../fleet-model/rollout.ts";
 import type { Hostname } from "../pattern/hostname.ts";
