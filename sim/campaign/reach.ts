@@ -11,7 +11,7 @@ import { stepForms } from "../scenario/steps.ts";
 import { countsOf, type Coverage } from "./coverage.ts";
 import { pairsIn } from "./features.ts";
 import { coveragePoints } from "./gen/coverage-points.ts";
-import { limitations, type LimitationId } from "../invariants/gen/limitations.ts";
+import { limitations, type LimitationId } from "../invariants/limitations/all.ts";
 
 export interface NeverReached {
   readonly steps: readonly string[];
@@ -39,7 +39,7 @@ export function reachedIn({ scenario, model, checker }: ScenarioRun, covered: Re
 }
 
 export function excuseEntry(id: LimitationId): string {
-  return `excuse ${limitations[id]}`;
+  return `excuse ${limitations[id].title}`;
 }
 
 export function neverReached(reached: Coverage): NeverReached {
@@ -66,7 +66,7 @@ export function excusesIn(reached: Coverage): Coverage {
 
 /** The same by id. A title from another release that has no id here stands for itself. */
 export function limitationsIn(reached: Coverage): Coverage {
-  const ids = new Map<string, string>(Object.entries(limitations).map(([id, title]) => [title, id]));
+  const ids = new Map<string, string>(Object.entries(limitations).map(([id, { title }]) => [title, id]));
   return Object.fromEntries(
     Object.entries(excusesIn(reached)).map(([title, seeds]) => [ids.get(title) ?? title, seeds]),
   );

@@ -9,13 +9,14 @@ import type { Summary } from "../campaign/summary.ts";
 import type { Tier } from "../fuzz/tiers.ts";
 import { junitText } from "./junit.ts";
 import { linesOf, modeFlags, spanText, type RunReport } from "../report/verdict-text.ts";
+import { explainHint } from "../report/caveats.ts";
 import { spelled } from "../scenario/spellings.ts";
-import { limitations as limitationTitles } from "../invariants/gen/limitations.ts";
+import { limitations as declared } from "../invariants/limitations/all.ts";
 
 const unfinishedMax = 10;
 const pairsMax = 10;
 const limitationsMax = 15;
-const titles = new Map<string, string>(Object.entries(limitationTitles));
+const titles = new Map(Object.entries(declared).map(([id, { title }]) => [id, title]));
 /** The most names in one line; JSON has all. */
 const namedMax = 30;
 
@@ -118,6 +119,7 @@ export function figuresText(figures: Figures & Pick<Summary, "limitations">): st
   if (met.length > 0)
     lines.push("known limitations, with the number of seeds that relied on each:", ...met.slice(0, limitationsMax));
   if (met.length > limitationsMax) lines.push(`         and ${met.length - limitationsMax} more, which JSON lists`);
+  if (met.length > 0) lines.push(`         ${explainHint("ID")}`);
   return textOf(lines);
 }
 

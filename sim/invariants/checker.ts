@@ -12,7 +12,7 @@ import type { SimWorld } from "../world/world.ts";
 import { invariantsOf } from "./all.ts";
 import { Excuses, type Concerned } from "./excuses.ts";
 import { Facts, membersAmong } from "./facts.ts";
-import type { LimitationId } from "./gen/limitations.ts";
+import type { LimitationId } from "./limitations/all.ts";
 import type { Audit, Oracle, Reach, Round, SentRequest, Stage } from "./oracle.ts";
 import { Violations, type Concern, type Violation } from "./violation.ts";
 

@@ -1,12 +1,12 @@
 /** The known limitations that a run has relied on, each with the bolts and machines that it has struck. */
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
-import { limitations, type LimitationId } from "./gen/limitations.ts";
+import { headlineOf, limitations, type LimitationId } from "./limitations/all.ts";
 
 /** A server, a machine, or the hostname of a machine. */
 export type Concerned = SimProcess | SimEnvoy | string;
 
-/** An entry of docs/reference/known-limitations.md, as a verdict names it. */
+/** A known limitation, as a verdict names it. */
 export interface MetLimitation {
   readonly id: LimitationId;
   /** One sentence. */
@@ -41,7 +41,7 @@ export class Excuses {
   list(): MetLimitation[] {
     return Array.from(this.#met, ([id, { bolts, machines }]) => ({
       id,
-      headline: `${limitations[id].charAt(0).toUpperCase()}${limitations[id].slice(1)}.`,
+      headline: headlineOf(limitations[id]),
       bolts: [...bolts].sort(),
       machines: [...machines].sort(),
     }));

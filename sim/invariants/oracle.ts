@@ -14,7 +14,7 @@ import type { SimProcess } from "../world/process.ts";
 import type { Side } from "../world/sides.ts";
 import type { SimWorld } from "../world/world.ts";
 import type { Concerned } from "./excuses.ts";
-import type { LimitationId } from "./gen/limitations.ts";
+import type { LimitationId } from "./limitations/all.ts";
 import type { Concern } from "./violation.ts";
 
 type UpTo6 = 1 | 2 | 3 | 4 | 5 | 6;

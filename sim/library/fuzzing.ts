@@ -2,6 +2,7 @@
  * Plays random scenarios, or random faults around a written one, with the oracles and faults of the library's user, and
  * shrinks the first failure.
  */
+import { explainHint } from "../report/caveats.ts";
 import { z } from "zod";
 import { countText } from "../../src/adapters/wording/amount-text.ts";
 import { contentText } from "../scenario/content-text.ts";
@@ -59,7 +60,8 @@ export function fuzzSeeds(given: FuzzOptions = {}): FuzzResult {
   }
   const limitations = [...met.values()];
   const notes = limitations.map(
-    (one) => `      ${countText(one.seeds.length, "seed")} relied on the known limitation ${one.id}: ${one.headline}`,
+    (one) =>
+      `      ${countText(one.seeds.length, "seed")} relied on the known limitation ${one.id}: ${one.headline} ${explainHint(one.id)}`,
   );
   const summary = [`pass  seeds ${first} to ${last} ${subject}`, ...notes].join("\n");
   return { ok: true, played: last - first + 1, summary, failure: null, limitations };

@@ -6,7 +6,7 @@
 import { append } from "../../src/core/kernel/collections.ts";
 import { isLost } from "../../src/core/roster/view.ts";
 import { canCopy } from "../invariants/copies.ts";
-import { limitations } from "../invariants/gen/limitations.ts";
+import { limitations } from "../invariants/limitations/all.ts";
 import { agentJitter, machinesApart } from "../invariants/placements.ts";
 import { endOf, endOfFault } from "../scenario/bounds.ts";
 import type { Fault } from "../scenario/fault-forms.ts";
@@ -90,7 +90,7 @@ export function endingOf(run: ScenarioRun): Ending {
   // Two servers with one key keep overwriting each other's PROFILE, at every bolt.
   const clones = running.filter((one) => running.some((other) => other !== one && other.id === one.id));
   if (!checker.judges("any: no two servers end with one key", !shareKey(running), "key-used-twice", clones))
-    return nothing(limitations["key-used-twice"], isCut || limited.length > 0 ? "unjudged" : "clones");
+    return nothing(limitations["key-used-twice"].title, isCut || limited.length > 0 ? "unjudged" : "clones");
   const sides = groups.flatMap((group): Side[] => {
     const servers = group.filter((one) => !limited.includes(one));
     const apart = running.filter((one) => !servers.includes(one));

@@ -1,6 +1,6 @@
 /** What is judged while releases are mixed, and which known limitations of ab8d57b0 let a finding pass. */
 import type { AdminRequest } from "../../src/core/protocol/admin.ts";
-import type { LimitationId } from "../invariants/gen/limitations.ts";
+import type { LimitationId } from "../invariants/limitations/all.ts";
 import type { Concern } from "../invariants/violation.ts";
 import type { History } from "../promises/history.ts";
 

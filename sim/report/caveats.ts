@@ -11,7 +11,7 @@ export type Caveats = Pick<Verdict, "limitations" | "waiting" | "sides" | "unjud
 /** A line for each, not yet sanitized. */
 export function caveatLines({ limitations = [], waiting = [], sides, unjudged, unfollowed }: Caveats): string[] {
   return [
-    ...limitations.map(limitationText),
+    ...limitations.map((one) => `${limitationText(one)} ${explainHint(one.id)}`),
     ...waiting.map(waitingText),
     ...(sides === undefined ? [] : [sidesText(sides)]),
     ...(unjudged === undefined ? [] : [`no oracle judged the end: ${unjudged}`]),
@@ -22,6 +22,11 @@ export function caveatLines({ limitations = [], waiting = [], sides, unjudged, u
 export function limitationText({ id, headline, bolts, machines }: MetLimitation): string {
   const concerned = [bolts, machines].flatMap((names) => (names.length === 0 ? [] : fewOf(names)));
   return `known limitation ${id}: ${headline} It concerns ${concerned.join("; ")}.`;
+}
+
+/** How to get the explanation of a limitation. */
+export function explainHint(id: string): string {
+  return `More: vigosim explain ${id}`;
 }
 
 /** `2 machines wait for b3`. */
@@ -60,8 +65,10 @@ export function caveatGist({ limitations = [], waiting = [], unjudged }: Caveats
 /** A line for each limitation that any of these runs has relied on, the most frequent first. */
 export function limitationSummary(runs: readonly Caveats[]): string[] {
   const counts = new Map<string, number>();
-  for (const { id, headline } of runs.flatMap(({ limitations = [] }) => limitations))
-    counts.set(`${id}: ${headline}`, 1 + (counts.get(`${id}: ${headline}`) ?? 0));
+  for (const { id, headline } of runs.flatMap(({ limitations = [] }) => limitations)) {
+    const text = `${id}: ${headline} ${explainHint(id)}`;
+    counts.set(text, 1 + (counts.get(text) ?? 0));
+  }
   return [...counts]
     .sort(([, a], [, b]) => b - a)
     .map(([limitation, count]) => `${countText(count, "run")} relied on the known limitation ${limitation}`);

@@ -1,4 +1,5 @@
 /** The table and the sentences of a sweep's results, which the terminal and the page share. Nothing is escaped here. */
+import { explainHint } from "../report/caveats.ts";
 import { countText } from "../../src/adapters/wording/amount-text.ts";
 import { figureTable, figureText, type FigureName } from "../figures/table.ts";
 import { leftOutOfTraffic } from "../world/traffic.ts";
@@ -103,7 +104,7 @@ export function generalNotes({ points }: SweepResults, shown: readonly FigureNam
     ...[...headlines].flatMap(([id, headline]) =>
       noteOf(
         limitations.filter((one) => one.id === id),
-        (runs) => `${runs} relied on the known limitation ${id}: ${headline}`,
+        (runs) => `${runs} relied on the known limitation ${id}: ${headline} ${explainHint(id)}`,
       ),
     ),
     ...noteOf(

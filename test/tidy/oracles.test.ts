@@ -1,12 +1,12 @@
-/** The oracles stay honest: their exceptions stand in the manual, and the model of promises does not know the rooms. */
+/** The oracles stay honest: their exceptions are declared, and the model of promises does not know the rooms. */
 import { expect, test } from "vitest";
 import { importsOf, loadSources } from "./source.ts";
-import { knownLimitations } from "../../src/packaging/generate/limitations.ts";
+import { limitationsBySubject } from "../../sim/invariants/limitations/all.ts";
 
-test("SM-101 every known limitation stands once on its page, and an oracle cites it", () => {
-  const ids = knownLimitations().map(({ id }) => id);
+test("SM-101 every known limitation is declared once, and an oracle cites it", () => {
+  const ids = Object.values(limitationsBySubject).flatMap((group) => Object.keys(group));
   expect(new Set(ids).size).toBe(ids.length);
-  const oracles = loadSources(["sim"], [".ts"]).filter(({ path }) => !path.includes("/gen/"));
+  const oracles = loadSources(["sim"], [".ts"]).filter(({ path }) => !/\/(?:gen|limitations)\//u.test(path));
   expect(ids.filter((id) => !oracles.some(({ text }) => text.includes(`"${id}"`)))).toEqual([]);
 });
 

@@ -1,5 +1,5 @@
 /** What shrinking has to know of a run that has ended. It does not keep the world alive. */
-import type { LimitationId } from "../../invariants/gen/limitations.ts";
+import type { LimitationId } from "../../invariants/limitations/all.ts";
 import { failedOrders, requestsByStep } from "./failed-orders.ts";
 import type { Ending, Script, Trial } from "./trial.ts";
 

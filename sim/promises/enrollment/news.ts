@@ -6,7 +6,7 @@
 import type { RemovalEntry } from "../../../src/core/fleet-model/removal-page.ts";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { SignedRow } from "../../../src/core/roster/row.ts";
-import type { LimitationId } from "../../invariants/gen/limitations.ts";
+import type { LimitationId } from "../../invariants/limitations/all.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import { MemberList } from "../members/member-list.ts";

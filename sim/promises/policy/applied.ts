@@ -11,7 +11,7 @@ import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import type { Policy } from "../../../src/core/policy/policy.ts";
 import { resourceId, type Resource } from "../../../src/core/policy/resource.ts";
 import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
-import type { LimitationId } from "../../invariants/gen/limitations.ts";
+import type { LimitationId } from "../../invariants/limitations/all.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import { authorsOf } from "../../world/authors.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";

@@ -6,7 +6,7 @@
  * last one for a latecomer. A machine that had the catalog from an earlier candidate has its own wave as its turn.
  */
 import { append } from "../../../src/core/kernel/collections.ts";
-import type { LimitationId } from "../../invariants/gen/limitations.ts";
+import type { LimitationId } from "../../invariants/limitations/all.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import { acceptsFrom } from "../policy/last-word.ts";

@@ -8,7 +8,7 @@ import { errorOf } from "../../../src/core/kernel/errors/catalog.ts";
 import { receivedCode, type Refusal } from "../../../src/core/kernel/refusal.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { StatusReport } from "../../../src/core/protocol/status.ts";
-import type { LimitationId } from "../../invariants/gen/limitations.ts";
+import type { LimitationId } from "../../invariants/limitations/all.ts";
 import type { Concern } from "../../invariants/violation.ts";
 import { areEqual } from "../../world/equality.ts";
 import { dryRunOf, orderIn } from "../../world/orders.ts";

@@ -1,25 +1,19 @@
 /**
  * `npm run generate`: writes the files that are generated and committed. These are docs/schemas and docs/reference,
- * from the declarations in the source, the routes of the verbs, the coverage points of the core, the ids of the known
- * limitations, the types of the library, and src/core/wire/gen, from the .proto files. With --check it writes nothing,
+ * from the declarations in the source, the routes of the verbs, the coverage points of the core, the types of the
+ * library, and src/core/wire/gen, from the .proto files. With --check it writes nothing,
  * and fails when a committed file differs from what it would write.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { coveragePointsFile, coveragePointsSource } from "./coverage-points.ts";
 import { protobufFiles, protobufFolder } from "./protobuf.ts";
-import { limitationsFile, limitationsSource } from "./limitations.ts";
 
 const isCheck = process.argv.includes("--check");
 
 // The code for protobuf comes first, and the rest is imported only then, because the rest imports that code.
 put(protobufFiles(), protobufFolder);
-put(
-  new Map([
-    [coveragePointsFile, coveragePointsSource()],
-    [limitationsFile, limitationsSource()],
-  ]),
-);
+put(new Map([[coveragePointsFile, coveragePointsSource()]]));
 await putRoutes();
 await putDocuments();
 

@@ -13,7 +13,7 @@ import type { Step } from "../../../sim/fuzz/convergence/steps.ts";
 import { convergenceScenario } from "../../../sim/fuzz/convergence/scenario.ts";
 import { generateScenario, loadShrunk } from "../../../sim/fuzz/generated-scenario.ts";
 import { ScenarioRandom } from "../../../sim/fuzz/scenario-random.ts";
-import { limitations } from "../../../sim/invariants/gen/limitations.ts";
+import { limitations } from "../../../sim/invariants/limitations/all.ts";
 import { beginPlay } from "../../../sim/play/play.ts";
 import { scenarioSchema } from "../../../sim/scenario/grammar.ts";
 import { sha256Hex } from "../../../src/core/kernel/digest.ts";
@@ -125,13 +125,14 @@ test("one line has the runs that ended apart and those that cannot talk, and oth
   const figures = figuresOf({ "ended runs": 20, "ended apart": 1, "ended severed": 2 });
   expect(figuresText({ ...figures, limitations: { "sides-removed-each-other": 2, "slow-clock": 3 } })).toBe(
     "ended apart: 1 of 20 runs with running members that can talk and still differ, and 2 with bolts that have removed each other\n" +
-      "known limitations, with the number of seeds that relied on each:\n      3  a server's clock runs slow (slow-clock)\n",
+      "known limitations, with the number of seeds that relied on each:\n      3  a server's clock runs slow (slow-clock)\n" +
+      "         More: vigosim explain ID\n",
   );
 });
 
 test("the figures of shards add up, also beside a shard that has none", () => {
   const plan: Plan = { seeds: [1, 3], topics: ["fleet"], shards: 3, aim_every: 0, bytes: false };
-  const title = limitations["order-not-passed-on"];
+  const title = limitations["order-not-passed-on"].title;
   const shards = [
     { "judged P2 a push": 2, "skipped P2 a push": 1, "converged 12000": 1 },
     { "judged P2 a push": 0, "skipped P2 a push": 4, "converged 900": 2, "converged 40": 1 },

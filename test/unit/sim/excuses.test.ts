@@ -201,7 +201,7 @@ test("a pass names the limitation and its machines in text, JSON, JUnit and the 
   const line = `known limitation all-addresses-changed: ${headline} It concerns ${web}.`;
   const mode = { bytes: false, realCrypto: false, failOnLimitations: true };
   expect(linesOf(report, "")).toMatch(/^pass .* with 1 known limitation/u);
-  expect(linesOf(report, "")).toContain(line);
+  expect(linesOf(report, "")).toContain(`${line} More: vigosim explain all-addresses-changed`);
   expect(junitOfRuns([report])).toContain(`<property name="known-limitation" value="${line}"/>`);
   expect(reportPage([{ report, timeline: null }], mode)).toContain(line);
   expect(summaryOf([report, report])).toContain("2 runs relied on the known limitation all-addresses-changed");

@@ -4,8 +4,7 @@ import { expect, test } from "vitest";
 import type { ScenarioRun } from "../../../sim/play/scenario-run.ts";
 import { checksOf } from "../../../sim/world/doctor.ts";
 import { playLines } from "../../support/play-lines.ts";
-import type { LimitationId } from "../../../sim/invariants/gen/limitations.ts";
-import { knownLimitations } from "../../../src/packaging/generate/limitations.ts";
+import { limitations, type LimitationId } from "../../../sim/invariants/limitations/all.ts";
 
 /**
  * A limitation and its scenario. The checks are read as soon as an oracle cites it. A row gives another
@@ -46,7 +45,7 @@ const cases: [id: LimitationId, scenario: string, second?: number][] = [
   ["leave-forgotten", "found/membership/all-bolts-forget-a-leave"],
 ];
 
-const claims = knownLimitations().filter(({ shownBy }) => shownBy.length > 0);
+const claims = Object.entries(limitations).flatMap(([id, { shownBy }]) => (shownBy.length > 0 ? { id, shownBy } : []));
 
 function troublesIn({ world }: ScenarioRun): string[] {
   return world.processes.flatMap(checksOf).flatMap(({ check, result }) => (result === "ok" ? [] : check));

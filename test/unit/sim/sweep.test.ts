@@ -105,7 +105,7 @@ test("failed seeds count with their figures, and notes name them and the limitat
   expect([...troubleNotes(results), ...generalNotes(results, ["heal"])].map(({ text }) => text)).toEqual([
     "says==1+1: 2 of 3 seeds failed, the first with lost: It hung.",
     "says=a: 1 of 3 seeds never converged",
-    "1 run at 1 point relied on the known limitation one: A headline.",
+    "1 run at 1 point relied on the known limitation one: A headline. More: vigosim explain one",
     "* It is slower for real.",
   ]);
 });

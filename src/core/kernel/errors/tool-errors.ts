@@ -8,6 +8,7 @@ export const toolErrors = {
   BUILD_FAILED: ["failed", "A step in building the packages failed.", "read the message of that step"],
   CALL_INVALID: ["misused", "The library was called with wrong arguments, or at a wrong time.", "correct the call"],
   CAMPAIGN_DIFFERS: ["misused", "The folder holds a campaign or sweep with other options.", "name another --out"],
+  EXPLANATION_UNKNOWN: ["misused", "No known limitation or oracle has this id.", "vigosim explain"],
   FILE_NOT_WRITTEN: ["misused", "The file exists, or cannot be written.", "name another file"],
   FILE_UNREADABLE: ["misused", "A file or folder cannot be used.", "check the path and its permissions"],
   FINGERPRINT_INVALID: ["misused", "The text is not a fingerprint.", "vigocli license fingerprint on the server"],

@@ -1,0 +1,45 @@
+/** `vigosim explain`, as the compiled program. */
+import { expect, test } from "vitest";
+import { limitations } from "../../sim/invariants/limitations/all.ts";
+import { oracleTable } from "../../sim/invariants/oracle-table.ts";
+import { vigosim } from "../support/run-vigosim.ts";
+
+test("the command that a verdict prints explains its limitation", async () => {
+  const verdict = await vigosim(["run", "scenarios/limits/a-machine-stays-ahead.yaml"]);
+  const [, command = ""] = /More: vigosim (explain machine-ahead)$/mu.exec(verdict.stdout) ?? [];
+  const { code, stdout } = await vigosim(command.split(" "));
+  expect(code).toBe(0);
+  expect(stdout.replaceAll("\n", " ")).toContain(limitations["machine-ahead"].explanation);
+  expect(stdout).toContain("show it: policy of machines\n");
+  expect(stdout).toContain("I17 policies-converge, P3 policy-applied");
+});
+
+test("an oracle is found by its id in either case or by its name, and lists its exceptions", async () => {
+  for (const id of ["I17", "i17", "policies-converge"])
+    expect(JSON.parse((await vigosim(["explain", id, "-o", "json"])).stdout)).toMatchObject({
+      kind: "oracle",
+      id: "I17",
+      limitations: ["version-out-of-reach", "machine-ahead"],
+    });
+});
+
+test("without an id, text and JSON list every limitation and oracle", async () => {
+  const ids = [...Object.keys(limitations), ...Object.keys(oracleTable)];
+  const text = await vigosim(["explain"]);
+  expect(Array.from(text.stdout.matchAll(/^ {2}(\S+)/gmu), ([, id]) => id)).toEqual(ids);
+  expect(JSON.parse((await vigosim(["explain", "-o", "json"])).stdout)).toMatchObject({
+    limitations: Object.keys(limitations).map((id) => ({ id })),
+    oracles: Object.keys(oracleTable).map((id) => ({ id })),
+  });
+});
+
+test.each([
+  ["push-lots", "Did you mean push-lost?"],
+  ["addresses", "Did you mean all-addresses-changed?"],
+  ["__proto__", "Next: vigosim explain, which lists them all"],
+])("the unknown id %s is refused with advice", async (id, advice) => {
+  const { code, stdout, stderr } = await vigosim(["explain", id]);
+  expect([code, stdout]).toEqual([2, ""]);
+  expect(stderr).toMatch(/^EXPLANATION_UNKNOWN: /u);
+  expect(stderr).toContain(advice);
+});
