@@ -10,7 +10,7 @@ export function addExplain(root: Command): void {
   root
     .command("explain")
     .description("Explain a known limitation or an oracle that a verdict names, or list them all.")
-    .argument("[id]", "the id of a limitation, or the id or name of an oracle")
+    .argument("[ids...]", "ids of limitations, or ids or names of oracles")
     .option("-o, --output <format>", "text, json or jsonl", format, "text")
     .addHelpText(
       "after",
@@ -23,27 +23,39 @@ Examples:
   vigosim explain I17                   what the oracle expects, and its exceptions
   vigosim explain -o json`,
     )
-    .action((id: string | undefined, { output }: { readonly output: OutputFormat }) =>
-      id === undefined ? list(output) : explain(id, output),
+    .action((ids: readonly string[], { output }: { readonly output: OutputFormat }) =>
+      ids.length === 0 ? list(output) : explain(ids, output),
     );
+}
+
+/** The width of the terminal. A pipe has none, and some terminals report 0. */
+function columns(): number {
+  return process.stdout.isTTY && process.stdout.columns > 0 ? process.stdout.columns : Infinity;
 }
 
 function list(output: OutputFormat): void {
   const all = explanations();
-  if (output === "text") process.stdout.write(overviewText(all));
-  else if (output === "jsonl") process.stdout.write(all.map(jsonLine).join(""));
-  else {
-    const limitations = all.filter(({ kind }) => kind === "limitation");
-    process.stdout.write(jsonText({ limitations, oracles: all.filter(({ kind }) => kind === "oracle") }));
-  }
+  process.stdout.write(output === "text" ? overviewText(all, columns()) : listJson(all, output));
 }
 
-function explain(id: string, output: OutputFormat): void {
+function listJson(some: readonly Explanation[], output: OutputFormat): string {
+  if (output === "jsonl") return some.map(jsonLine).join("");
+  const limitations = some.filter(({ kind }) => kind === "limitation");
+  return jsonText({ limitations, oracles: some.filter(({ kind }) => kind === "oracle") });
+}
+
+/** Takes the ids as a verdict prints them, such as `I17 policies-converge` or `push-lost:`. */
+function explain(ids: readonly string[], output: OutputFormat): void {
   const all = explanations();
-  const found = all.find((one) => namesOf(one).some((name) => name.toLowerCase() === id.toLowerCase()));
-  if (found === undefined) refuseUnknown(id, all.flatMap(namesOf));
-  else if (output === "text") process.stdout.write(explanationText(found, all));
-  else process.stdout.write(output === "json" ? jsonText(found) : jsonLine(found));
+  const found = new Set<Explanation>();
+  for (const id of ids.join(" ").match(/[^\s,:]+/gu) ?? [ids.join(" ")]) {
+    const one = all.find((each) => namesOf(each).some((name) => name.toLowerCase() === id.toLowerCase()));
+    if (one === undefined) return refuseUnknown(id, all.flatMap(namesOf));
+    found.add(one);
+  }
+  const some = [...found];
+  if (output === "text") process.stdout.write(some.map((one) => explanationText(one, all, columns())).join("\n"));
+  else process.stdout.write(output === "json" && some.length === 1 ? jsonText(some[0]) : listJson(some, output));
 }
 
 function namesOf(one: Explanation): string[] {
@@ -51,7 +63,8 @@ function namesOf(one: Explanation): string[] {
 }
 
 function refuseUnknown(value: string, known: readonly string[]): void {
-  const guess = closestWord(value, known) ?? known.find((name) => value.length > 3 && name.includes(value));
+  const guess =
+    closestWord(value, known) ?? known.find((name) => value.length > 3 && name.includes(value.toLowerCase()));
   refuse({
     code: "EXPLANATION_UNKNOWN",
     message: `No known limitation or oracle has this id.${guess === undefined ? "" : ` Did you mean ${guess}?`}`,

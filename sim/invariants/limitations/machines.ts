@@ -91,7 +91,7 @@ export const machines = {
       "A machine of a lost bolt is missing from the lists if no remaining bolt knew about it and it is not in any " +
       "standby's copy.",
     shownBy: [],
-    whyNotShown: "No server knows of it. When it asks, it is served, or `unconfirmed` names it.",
+    whyNotShown: "No server knows of it. When it asks, it is served, or the check `unconfirmed` names it.",
     oracles: ["P5"],
     pages: ["docs/reference/removals.md"],
   },

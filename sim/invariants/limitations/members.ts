@@ -22,7 +22,7 @@ export const members = {
       "with the same `--cut`.",
     shownBy: ["peer NAME", "isolation"],
     oracles: [],
-    unjudged: "the final state of that bolt and its machines, and the audit",
+    unjudged: "the final state of that bolt and its machines, and the final lists of machines and versions",
     pages: ["docs/start/spanner.md"],
   },
   "cut-unknown": {
@@ -36,7 +36,7 @@ export const members = {
       "again.",
     shownBy: ["peer NAME"],
     oracles: [],
-    unjudged: "the final state of that bolt and its machines, and the audit",
+    unjudged: "the final state of that bolt and its machines, and the final lists of machines and versions",
   },
   "undone-order-not-listed": {
     title: "an order that a cut has undone is not passed on",

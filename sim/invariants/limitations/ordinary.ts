@@ -82,8 +82,8 @@ export const ordinary = {
       "machine, with a new token.",
     shownBy: [],
     whyNotShown:
-      "The machine looks switched off. `envoys list --reachability offline` lists it, and `fleet` warns only above " +
-      "`checks.offline_share`.",
+      "The machine looks switched off. `envoys list --reachability offline` lists it, and the check `fleet` " +
+      "warns only above `checks.offline_share`.",
     oracles: ["I1"],
     pages: ["docs/operating/network.md"],
   },

@@ -90,7 +90,7 @@ export const policy = {
       "The rollout does not wait for that machine's bake, because it could otherwise never finish in a fleet that " +
       "keeps growing.",
     shownBy: [],
-    whyNotShown: "Nothing is wrong as long as the machine works. If it fails, `convergence` warns.",
+    whyNotShown: "Nothing is wrong as long as the machine works. If it fails, the check `convergence` warns.",
     oracles: ["R1"],
     pages: ["docs/policy/rollouts.md"],
   },

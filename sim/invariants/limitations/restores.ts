@@ -17,7 +17,7 @@ export const restores = {
       "refuse the machines that it has got since.",
     shownBy: ["peer NAME"],
     oracles: [],
-    unjudged: "the final state of that bolt and its machines, and the audit",
+    unjudged: "the final state of that bolt and its machines, and the final lists of machines and versions",
     pages: ["docs/reference/data-directory.md"],
   },
   "silent-machine-forgotten": {
@@ -71,8 +71,8 @@ export const restores = {
       "rollout halt` before you start such a bolt.",
     shownBy: [],
     whyNotShown:
-      "The machine looks switched off. `envoys list --reachability offline` lists it, and `fleet` warns only above " +
-      "`checks.offline_share`.",
+      "The machine looks switched off. `envoys list --reachability offline` lists it, and the check `fleet` " +
+      "warns only above `checks.offline_share`.",
     oracles: ["R1"],
     pages: ["docs/policy/rollouts.md"],
   },
@@ -99,8 +99,8 @@ export const restores = {
       "enrolls again or you remove it.",
     shownBy: [],
     whyNotShown:
-      "The machine looks switched off. `envoys list --reachability offline` lists it, and `fleet` warns only above " +
-      "`checks.offline_share`.",
+      "The machine looks switched off. `envoys list --reachability offline` lists it, and the check `fleet` " +
+      "warns only above `checks.offline_share`.",
     oracles: ["I8"],
   },
   "restored-while-moving": {
@@ -111,8 +111,8 @@ export const restores = {
       "enroll it again.",
     shownBy: [],
     whyNotShown:
-      "The machine looks switched off on its way. `envoys list --reachability offline` lists it, and `fleet` warns " +
-      "only above `checks.offline_share`.",
+      "The machine looks switched off on its way. `envoys list --reachability offline` lists it, and the check " +
+      "`fleet` warns only above `checks.offline_share`.",
     oracles: ["P5", "P7", "P10", "P11"],
   },
   "run-reported-again": {
