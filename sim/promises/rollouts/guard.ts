@@ -275,7 +275,7 @@ export class Guards implements Judge {
     const mostUs = Math.min(Math.max(spell.rollout.guardUs, toldUs), trialUsMax) + 2 * this.#roundUs();
     const hasOutlasted = triedUs > mostUs + 2 * this.#scene.scenario.bolts.checkin;
     if (
-      this.#scene.judges("R4 an outage has outlasted the trial", hasOutlasted, "outage-blamed-on-version", [
+      this.#scene.judges("R3 an outage has outlasted the trial", hasOutlasted, "outage-blamed-on-version", [
         machine.envoy,
       ])
     )
