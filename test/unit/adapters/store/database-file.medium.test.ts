@@ -128,6 +128,8 @@ function rot(path: string): void {
   writeFileSync(path, bytes);
 }
 
+// An older vigo.db beside a newer write-ahead log is noticed only if the result is corrupt, since the tally compares
+// only counts.
 test("ST-8 missing or other tables, and a journal without its file, are refused", async () => {
   const sound = await madeDatabase();
   await expectRefused("DATABASE_DAMAGED", copyOf(sound), (path) => withFile(path, "DROP TABLE setting"));

@@ -84,6 +84,7 @@ test("every bolt learns that a machine has confirmed its hold, and no release en
   ]);
 });
 
+// If the machine loses its connection before that check-in, a rollout may take its silence for a failure.
 test("a bolt stores a machine's own hold at the check-in that shows it, before it tells the others", () => {
   const verdict = played([
     `{at: 20s, do: vigo-hold, envoys: ${web1}}`,

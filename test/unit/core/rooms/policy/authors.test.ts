@@ -70,6 +70,7 @@ class Spanner {
   }
 }
 
+// Bolts decide when a wave begins, so a stolen bolt can rush even a signed version through its waves.
 test("AU-4 AU-15 T13 a bolt serves the highest release of its own authors, whatever rows come later", () => {
   const spanner = new Spanner();
   const ours = listOf([firstList], [anna, bob]);

@@ -141,6 +141,8 @@ test.each([
   expect(stateOf(fleet)).toBe(state);
 });
 
+// Only the bolt that saw the bake knows of it, so a machine that has moved counts as not baked until it has baked at
+// its new bolt.
 test("the removal of a machine that had completed its bake ends its halt", () => {
   const fleet = baked(strict);
   switchOff(fleet, "m1");

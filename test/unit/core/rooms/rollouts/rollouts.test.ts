@@ -89,6 +89,8 @@ test("a version that cuts machines off reaches a tenth of its wave", () => {
   expect(fleet.status("west").state).toBe("halted");
 });
 
+// A report names at most `reportLimits.troubledKeys` troubled machines, and one beyond those may count twice if it has
+// moved.
 test("troubles are tolerated over all bolts together, and a service that is started again and again is one", () => {
   const fleet = new RolloutHarness({ west: ["a1", "b"], east: ["a2"] });
   fleet.machine("a1").does = failsOn("new");
@@ -175,6 +177,8 @@ test("WV-105 a silent bolt holds a wave in which it has no machine, until it is 
   expect(fleet.status("west").state).toBe("finished");
 });
 
+// While a machine moves, both of its bolts may count it, so a wave can show more applied or failed machines than it
+// has.
 test("the counts of a finished rollout leave out the last report of a skipped bolt, whose machine has moved", () => {
   const fleet = new RolloutHarness({ west: ["b"], east: ["a"] });
   fleet.publish("west", "new", planOf("a"));
@@ -309,6 +313,7 @@ test("WV-112 a resume by a bolt that is not accepted does not count, and such a 
   expect(fleet.publish("east", "own", inOrder)).toMatchObject({ rollout: { leftOut: ["west"] } });
 });
 
+// The base is served without a guard, even to a machine that refused that version in an earlier rollout.
 test("WV-113 an abort, and a rollback to a finished version, reach all machines at once", () => {
   const fleet = new RolloutHarness({ west: ["a", "b"] });
   fleet.publish("west", "good", inOrder);
@@ -426,6 +431,8 @@ function publishBeside(
 
 const undecided = "ROLLOUT_UNDECIDED still in stacks/: crate scenario: file /etc/scenario";
 
+// A bolt that has not received the halt, as in a network partition, accepts such a publish, and the new version is not
+// halted.
 test("WV-118 no unrelated publish gets a change past an operator's halt, and a correction or force does", () => {
   for (const [web, options] of [
     ["fixed", {}],

@@ -83,6 +83,7 @@ test("every entry is found while the index grows, and after a start", () => {
     expect(names.flat().filter((name) => log.removalsOf(envoyOf(name)).length !== 1)).toEqual([]);
 });
 
+// A stolen bolt can write such entries, and they keep their space in the log after that bolt is removed.
 test("very many entries about one envoy are put and looked up without comparing each with each", () => {
   const entry = encodeEntry(removal("web"), writer);
   const undoing = encodeEntry({ type: "undoing", envoy: envoyOf("web"), fence: 0, generation: 2 }, writer);

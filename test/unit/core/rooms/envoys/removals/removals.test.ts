@@ -44,6 +44,8 @@ function checksOf(bolt: HarnessBolt): string[] {
   return runChecks(bolt.status(), {}).flatMap(({ check, result }) => (result === "ok" ? [] : [check]));
 }
 
+// A bolt that has left or was removed passes nothing on, so what was ordered there while it was cut off has to be
+// ordered again.
 test("PL-102 the answer names who has not heard, and a third bolt passes the removal on", () => {
   const { harness, east, west, north } = runningBolts(["east", "west", "north"]);
   harness.link(east, west);
