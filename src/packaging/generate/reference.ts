@@ -1,7 +1,9 @@
-/** The pages of docs/reference, made from the schemas of server.yaml and scenarios and from the errors. */
+/** The pages of docs/reference, made from the schemas of server.yaml and scenarios, the errors and the limitations. */
 import { z } from "zod";
 import { limitForms } from "../../../sim/figures/bounds.ts";
 import { figureTable } from "../../../sim/figures/table.ts";
+import { headlineOf, limitationsBySubject } from "../../../sim/invariants/limitations/all.ts";
+import type { Limitation } from "../../../sim/invariants/limitations/limitation.ts";
 import { scenarioSchema } from "../../../sim/scenario/grammar.ts";
 import { keysReadAtStart } from "../../adapters/config/reload.ts";
 import { serverFile } from "../../adapters/config/schema.ts";
@@ -37,7 +39,21 @@ export function referencePages(): Record<string, string> {
     "settings.md": settingsPage(),
     "scenarios.md": scenariosPage(),
     "codes.md": codesPage(),
+    "limitation-ids.md": limitationsPage(),
   };
+}
+
+function limitationsPage(): string {
+  return page("Ids of known limitations", [
+    "A verdict of the simulator names a [known limitation](known-limitations.md) by its id. `vigosim explain ID` says in full what happens, and what to do.",
+    ...Object.entries(limitationsBySubject).flatMap(([subject, group]) => [
+      `## ${subject.charAt(0).toUpperCase()}${subject.slice(1)}`,
+      table(
+        ["id", "what happens"],
+        Object.entries<Limitation>(group).map(([id, limitation]) => [code(id), headlineOf(limitation)]),
+      ),
+    ]),
+  ]);
 }
 
 function settingsPage(): string {

@@ -20,7 +20,7 @@ export interface Passage {
 }
 
 /** All other parts are guides, with the weight 1. */
-const partWeights: Readonly<Record<string, number>> = { Reference: 0.55, Contributing: 0.3, "": 0.15 };
+const partWeights: Readonly<Record<string, number>> = { Reference: 0.55, Appendix: 0.45, Contributing: 0.3, "": 0.15 };
 /** A high `k` lets the repeated words of headings count, and without `d` a long text gains nothing by stray words. */
 const bm25 = { k: 3, b: 0.6, d: 0 };
 const resultsMax = 30;
@@ -108,8 +108,10 @@ function weightedText({ title, heading, questions, text }: Passage): string {
 function weightOf({ part, name }: Passage, query: string): number {
   const weight = partWeights[part] ?? 1;
   if (name === "") return weight;
-  // Whoever pastes TOKEN_SPENT or policy.keep wants its definition. For plain words, a section says more than a row.
-  const isPasted = query.match(/\w+([_.]\w+)+/gu)?.some((word) => `.${name}`.endsWith(`.${word}`)) === true;
+  // Whoever pastes TOKEN_SPENT, policy.keep or push-lost wants its definition. For plain words, a section says more.
+  const isPasted =
+    query.match(/\w+([_.]\w+)+/gu)?.some((word) => `.${name}`.endsWith(`.${word}`)) === true ||
+    (name.includes("-") && query.trim() === name);
   return weight * (isPasted ? 20 : 0.5);
 }
 

@@ -16,7 +16,10 @@ test("the file holds every page, and each of its links leads to one place in it"
   expect(html.match(/(?<= href=")(?!https?:|mailto:)[^"]+/gu)?.filter((to) => !known.has(to.slice(1)))).toEqual([]);
   const pages = readdirSync("docs", { recursive: true, encoding: "utf8" }).filter((path) => path.endsWith(".md"));
   // These only point to other pages.
-  expect(pages.filter((path) => !known.has(path.replace(".md", "")))).toEqual([
+  expect(pages.filter((path) => !known.has(path.replace(".md", ""))).toSorted()).toEqual([
+    "OPERATING.md",
+    "RULES.md",
+    "SCENARIOS.md",
     "operating/monitoring.md",
     "testbed/scenarios.md",
   ]);
@@ -43,7 +46,7 @@ test("pages follow the index, linked examples come last, and markup in a text st
 
 test("a guide outranks the same text elsewhere, for a question, an unfinished word and a mistyped one", () => {
   const same = { heading: "", name: "", questions: "", text: "Renewing the certificates of a bolt" };
-  const parts = ["Operating", "Reference", "Contributing"];
+  const parts = ["Operating", "Reference", "Appendix", "Contributing"];
   const search = new Search(parts.toReversed().map((part) => ({ ...same, id: part, title: part, part })));
   for (const query of ["How do I renew my expired certificate?", "cert", "certifcate", "servers"])
     expect(
@@ -51,4 +54,14 @@ test("a guide outranks the same text elsewhere, for a question, an unfinished wo
       query,
     ).toEqual(parts);
   expect(search.find("of the")).toEqual([]);
+});
+
+test("an id that is pasted alone finds the row that defines it", () => {
+  const passage = { heading: "", questions: "", text: "A push is lost: push-lost" };
+  const search = new Search([
+    { ...passage, id: "guide", title: "Pushes", part: "Operating", name: "" },
+    { ...passage, id: "row", title: "Ids", part: "Appendix", name: "push-lost" },
+  ]);
+  const best = (query: string): string | undefined => search.find(query)[0]?.passage.id;
+  expect([best("push-lost"), best("why is a push lost")]).toEqual(["row", "guide"]);
 });
