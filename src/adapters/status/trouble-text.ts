@@ -58,7 +58,7 @@ export function rosterTroubles(status: StatusJson): RosterTrouble[] {
   });
   const foreign = status.foreign.map(({ from }) => {
     const text = `another spanner with the same id is sending from ${from}`;
-    return { label: "foreign", title: "Another spanner", text, next: "give one of them another spanner_id" };
+    return { label: "foreign", title: "Another spanner", text, next: "let the servers of one join the other" };
   });
   return [...conflicts, ...alarms, ...foreign];
 }
