@@ -55,7 +55,7 @@ function explain(ids: readonly string[], output: OutputFormat): void {
   }
   const some = [...found];
   if (output === "text") process.stdout.write(some.map((one) => explanationText(one, all, columns())).join("\n"));
-  else process.stdout.write(output === "json" && some.length === 1 ? jsonText(some[0]) : listJson(some, output));
+  else process.stdout.write(listJson(some, output));
 }
 
 function namesOf(one: Explanation): string[] {

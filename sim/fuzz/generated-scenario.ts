@@ -25,6 +25,7 @@ import { drawWorld, usualIntervals, type BoltSettings, type RunSettings } from "
 import { disastersIn, remainsOf, surplusDisasters, type Tier } from "./tiers.ts";
 import { ordinaryDay } from "./ordinary-day.ts";
 import { lastingFaultUs } from "../play/ending.ts";
+import { staleIntervals } from "../world/calm.ts";
 
 export interface GeneratedScenario {
   readonly about: Topic;
@@ -222,7 +223,7 @@ function longestMs(bolts: BoltSettings, name: "tier1" | "stale_after" | "checkin
  * a bolt that is off has become stale.
  */
 function repairs({ eventGroups, faultsMs, activates }: GeneratedScenario, bolts: BoltSettings): EventGroup {
-  const staleMs = Math.max(longestMs(bolts, "stale_after"), 3 * longestMs(bolts, "tier1"));
+  const staleMs = Math.max(longestMs(bolts, "stale_after"), staleIntervals * longestMs(bolts, "tier1"));
   const firstMs = Math.max(faultsMs[1] + Math.max(staleMs, 30_000), ...eventGroups.flat().map(({ atMs }) => atMs));
   return [5_000, 20_000, 35_000].map((ms) => ({ atMs: firstMs + ms, event: { do: "repair", activate: activates } }));
 }

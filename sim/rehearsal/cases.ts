@@ -11,6 +11,7 @@ import { endOf } from "../scenario/bounds.ts";
 import type { Scenario } from "../scenario/grammar.ts";
 import { boltNames } from "../scenario/load.ts";
 import type { HarmKind } from "../world/harms.ts";
+import { staleIntervals } from "../world/calm.ts";
 
 /** Whether a bolt is cut off long before the publish, or just after it has got the version. */
 export const cutMoments = ["before", "during"] as const;
@@ -67,7 +68,10 @@ export function caseName({ version, cut }: Case): string {
 export function timingOf({ spanner, plan, afterUs }: Stage): Timing {
   const { checkin, each } = spanner.bolts;
   const staleUs = Math.max(
-    ...[spanner.bolts, ...Object.values(each)].flatMap((one) => [3 * (one.tier1 ?? 0), one.stale_after ?? 0]),
+    ...[spanner.bolts, ...Object.values(each)].flatMap((one) => [
+      staleIntervals * (one.tier1 ?? 0),
+      one.stale_after ?? 0,
+    ]),
   );
   const baseUs = endOf(spanner) - spanner.settle + minuteUs;
   const played = plan ?? defaultPlan;

@@ -1,5 +1,5 @@
 /**
- * What work costs a bolt: processor time of all threads of a real vigosrv, in µs, on the EPYC machine of benchmarks.md. Each
+ * What work costs a bolt: processor time of all threads of a real vigosrv, in µs, on an EPYC core at 2.4 GHz. Each
  * cost names the figure of `vigosim bench` that gives it.
  */
 

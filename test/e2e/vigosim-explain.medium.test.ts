@@ -19,7 +19,7 @@ test("the command that a verdict prints explains its limitation", async () => {
 
 test("an oracle is found by its id in either case or by its name, and lists its exceptions", async () => {
   for (const id of ["I17", "i17", "policies-converge"])
-    expect(JSON.parse((await vigosim(["explain", id, "-o", "json"])).stdout)).toMatchObject({
+    expect(JSON.parse((await vigosim(["explain", id, "-o", "jsonl"])).stdout)).toMatchObject({
       kind: "oracle",
       id: "I17",
       limitations: ["version-out-of-reach", "machine-ahead"],
@@ -38,7 +38,7 @@ test("without an id, text and JSON list every limitation and oracle", async () =
 
 test("ids can be pasted as a verdict prints them, and several are explained in turn", async () => {
   const pasted = await vigosim(["explain", " I17 policies-converge:", "-o", "json"]);
-  expect(JSON.parse(pasted.stdout)).toMatchObject({ id: "I17" });
+  expect(JSON.parse(pasted.stdout)).toMatchObject({ limitations: [], oracles: [{ id: "I17" }] });
   const several = await vigosim(["explain", "push-lost,", "bug"]);
   expect(several.stdout).toMatch(/^push-lost: .*\n\nbug: This oracle expects that no assertion/su);
   expect(JSON.parse((await vigosim(["explain", "push-lost", "bug", "-o", "json"])).stdout)).toMatchObject({

@@ -1,4 +1,4 @@
-/** Removals beside a bolt of the last release without a removal log, as docs/operating/upgrading.md says it. */
+/** Removals beside a bolt of the last release without a removal log, as docs/reference/compatibility.md says it. */
 import { spawnSync } from "node:child_process";
 import { expect, onTestFinished, test } from "vitest";
 import { foundTrial } from "../../src/programs/trial/trial.ts";

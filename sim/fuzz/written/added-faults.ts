@@ -18,6 +18,7 @@ import { nextGroup } from "../swarm.ts";
 import { agentFaults, networkFaults, serverFaults } from "../temporary-faults.ts";
 import { disastersIn } from "../tiers.ts";
 import type { WrittenStep } from "./trial.ts";
+import { staleIntervals } from "../../world/calm.ts";
 
 const faultsMax = 4;
 /** A draw may not fit the scenario, and is then repeated. */
@@ -64,7 +65,7 @@ function contextAt(nowMs: number, scenario: Scenario, random: ScenarioRandom): G
   // The names of ephemeral machines are not known before the run.
   for (const hostname of new Hostnames(scenario).examples())
     if (/^[a-z0-9.-]+$/u.test(hostname)) actors.envoys.set(hostname, "");
-  const { tier1, tier2, checkin, stale_after: staleUs = 3 * tier1 } = scenario.bolts;
+  const { tier1, tier2, checkin, stale_after: staleUs = staleIntervals * tier1 } = scenario.bolts;
   const world = {
     shape: "spanner",
     isStandalone: false,

@@ -1,5 +1,5 @@
 /**
- * The judge of servers that were told of their restore, by the table in docs/reference/data-directory.md. Until one has
+ * The judge of servers that were told of their restore, as docs/reference/data-directory.md has it. Until one has
  * caught up, or its operator deals with the loss, the check `restore` warns (P10), also after a restart. Until the wait
  * after its start is over it holds ordinary orders, signs no row of its own accord, and holds no order that stops harm
  * (P2). A standalone one enters no spanner while a machine has a later version (P2).
