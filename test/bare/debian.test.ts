@@ -73,6 +73,8 @@ describe.each(["bookworm", "trixie"] as const)("%s", (suite) => {
     east(`${install("vigosrv", "next")}; systemctl stop vigosrv`);
     east(`vigocli backup restore /mnt/backup ${passphrase} --replace --yes; ${license}; systemctl start vigosrv`);
     expect(east(identity)).toBe(key);
+    // A restored bolt refuses a publish until it has caught up.
+    await expect.poll(() => JSON.parse(east("vigocli status -o json")).restored?.state, slowly).not.toBe("behind");
     await expectApplied(east, web, "restored");
 
     east(install("vigosrv"));
