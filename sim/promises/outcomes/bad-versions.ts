@@ -5,16 +5,20 @@
  * O5: a version that has broken five machines within their bake, and most that got it, finishes only if it is told to.
  * O6: no new machine stays broken by a version that is halted, unless the policy has authors.
  */
+import { Malformed } from "../../../src/core/kernel/bytes.ts";
 import { roleOf } from "../../../src/core/pattern/ephemeral.ts";
+import { decodePolicy } from "../../../src/core/policy/codec.ts";
 import type { RolloutStatus } from "../../../src/core/protocol/rollouts.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { Harm, Suffered } from "../../world/harms.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
+import { fingerprintFor } from "../policy/catalog-twin.ts";
 
 /** A version that a server rolls out, and since when. */
 interface Candidate {
   readonly version: number;
+  readonly base: number | null;
   readonly sinceUs: number;
 }
 
@@ -41,10 +45,26 @@ export function badVersions(scene: Scene): Judge {
   const isResumed = ({ sinceUs }: Candidate): boolean =>
     history.requests.some(({ request, sentUs }) => request.type === "rollout-resume" && sentUs >= sinceUs);
   const namesOf = (envoys: readonly SimEnvoy[]): string => envoys.map(({ hostname }) => hostname).join(", ");
+  /** The catalog of a machine in each publish that was confirmed under this number. */
+  const catalogsIn = (version: number | null, { hostname }: SimEnvoy): (string | null)[] =>
+    history.requests.flatMap(({ request, answer }) => {
+      if (request.type !== "config-publish" || answer?.type !== "published") return [];
+      if (answer.dryRun || answer.version !== version) return [];
+      const policy = decodePolicy(request.policy);
+      return [policy instanceof Malformed ? null : fingerprintFor(policy, hostname)];
+    });
+  /** A version cannot have broken a machine to which it gives the very catalog of its base. */
+  const isUnchanged = (envoy: SimEnvoy, { version, base }: Candidate): boolean => {
+    const [before, after] = [catalogsIn(base, envoy), catalogsIn(version, envoy)];
+    const isSame = (one: string | null): boolean => one !== null && one === before[0];
+    return before.length > 0 && after.length > 0 && [...before, ...after].every(isSame);
+  };
 
   const onFinished = (server: SimProcess, result: RolloutStatus, candidate: Candidate): void => {
     const { version, waves, went = 0, withoutFirstBoot = [] } = result;
-    const broken = world.envoys.filter((envoy) => harmsOf(envoy, candidate).length > 0);
+    const broken = world.envoys.filter(
+      (envoy) => harmsOf(envoy, candidate).length > 0 && !isUnchanged(envoy, candidate),
+    );
     if (broken.length === 0 || !scene.judges("O1 the result of a version that has broken machines", isWhole(candidate)))
       return;
     const tried = broken.filter(({ id, saved }) => {
@@ -89,7 +109,7 @@ export function badVersions(scene: Scene): Judge {
         if (result?.state === "halted" && result.version === seen?.version) onHalted(server, result, seen);
         if (result?.state !== "running" && result?.state !== "halted") running.delete(server);
         else if (result.version !== seen?.version)
-          running.set(server, { version: result.version, sinceUs: world.loop.nowUs - 1_000_000 });
+          running.set(server, { version: result.version, base: result.base, sinceUs: world.loop.nowUs - 1_000_000 });
       }
     },
   };

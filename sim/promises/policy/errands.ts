@@ -17,6 +17,7 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../../invariants/oracle.ts";
 import type { Judge, Scene } from "../judge.ts";
+import { ordersFor } from "../pauses/orders.ts";
 import { catalogGap, isCatalogOf, leftOutCount, resourcesFor } from "./catalog-twin.ts";
 import { acceptsFrom } from "./last-word.ts";
 import { hasSteps, serverOf } from "./timeouts.ts";
@@ -41,6 +42,8 @@ export class Errands implements Judge {
   /** The job that each machine was last given under each number, if it had authors then. */
   readonly #jobs = new Map<number, { readonly given: DryRunCatalog; readonly list: string }>();
   readonly #usedReleases = new Map<SimEnvoy, Set<string>>();
+  /** The machines whose last answer to a check-in told of a freeze. */
+  readonly #frozen = new Set<SimEnvoy>();
 
   constructor(scene: Scene, publications: Publications) {
     this.#scene = scene;
@@ -99,7 +102,11 @@ export class Errands implements Judge {
   }
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
-    if (request.type === "file-part") this.#judgeFile(by, request, reply);
+    if (reply.type === "policy" || reply.type === "same") {
+      if (reply.pauses?.pauses.some(({ kind }) => kind === "freeze") === true) this.#frozen.add(envoy);
+      else this.#frozen.delete(envoy);
+    }
+    if (request.type === "file-part") this.#judgeFile(envoy, by, request, reply);
     if (request.type !== "dry-run") return;
     const { question } = request;
     if (question.type === "result") return this.#judgeReport(envoy, question);
@@ -160,7 +167,12 @@ export class Errands implements Judge {
     if (!trees.some((tree) => fits(publications.contentOf(tree)))) fail(`has another catalog for ${given.hostname}`);
   }
 
-  #judgeFile(by: SimProcess, request: Extract<AgentRequest, { type: "file-part" }>, reply: AgentReply): void {
+  #judgeFile(
+    envoy: SimEnvoy,
+    by: SimProcess,
+    request: Extract<AgentRequest, { type: "file-part" }>,
+    reply: AgentReply,
+  ): void {
     if (reply.type !== "file-part" || request.from > 0) return;
     if (request.digest === archiveOf(by.config.softwareVersion).digest) return;
     // The bolt decides before it reads, so another version may be live by the time of its reply.
@@ -172,6 +184,10 @@ export class Errands implements Judge {
       );
     const served = by.status()?.policy ?? null;
     if (served !== null && (publications.keptAt(by) ?? [publications.contentOf(served.tree)]).some(names)) return;
+    // A frozen machine needs the files of the version that its freeze has named.
+    const freezes = this.#frozen.has(envoy) ? ordersFor(this.#scene.history, request.hostname, "freeze") : [];
+    const frozen = freezes.flatMap((sent) => publications.frozenBy(sent));
+    if (frozen.some((tree) => typeof tree === "string" && names(publications.contentOf(tree)))) return;
     const trees = publications.isSettled()
       ? [served?.tree ?? null]
       : publications.all.flatMap(({ tree }) => tree ?? []);
