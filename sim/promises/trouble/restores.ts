@@ -8,6 +8,7 @@ import { problemsOf } from "../../../src/adapters/status/finding.ts";
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
 import type { BoltId, EnvoyId, RowId } from "../../../src/core/kernel/id.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
+import type { DiskImage } from "../../world/disk.ts";
 import { checksOf } from "../../world/doctor.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isBefore030 } from "../../world/release-names.ts";
@@ -131,12 +132,13 @@ export class Restores implements Judge {
 
   #rowsOnlyAt(peer: BoltId, server: SimProcess): Set<RowId> {
     const { world } = this.#scene;
-    const ownAt = (one: SimProcess | undefined): RowId[] =>
-      one?.disk.saved().rows.flatMap(({ message }) => (message.origin === server.id ? message.id : [])) ?? [];
-    const had = new Set(ownAt(server));
+    const ownOn = (disk: Pick<DiskImage, "saved"> | undefined): RowId[] =>
+      disk?.saved().rows.flatMap(({ message }) => (message.origin === server.id ? message.id : [])) ?? [];
+    const had = new Set(ownOn(server.disk));
     // A row whose sync has failed may be on the disk, although its bolt has never taken it.
     const isUnsure = world.hasTwin(peer) || world.byId(peer)?.hasFailedWrite() === true;
-    return new Set(isUnsure ? [] : ownAt(world.byId(peer)).filter((id) => !had.has(id)));
+    // A bolt takes a row only once it is synced, and an image has no others.
+    return new Set(isUnsure ? [] : ownOn(world.byId(peer)?.disk.image()).filter((id) => !had.has(id)));
   }
 
   /** The judges of membership hold these marks and phases to the rows on its disk. */
