@@ -224,9 +224,11 @@ function count(room: EnvoysRoom, job: PushJob, envoy: EnvoyId, isDelivered: bool
   const isOffline = room.served.get(envoy)?.isOffline === true;
   const result: PushResult = isDelivered ? "delivered" : isOffline ? "unreachable" : "queued";
   job.underway--;
-  job.counts[result]++;
   const hostname = room.ledger.get(envoy)?.record.hostname;
-  if (hostname !== undefined && job.envoys.length < pushLimits.listed) job.envoys.push({ envoy, hostname, result });
+  // An ephemeral machine that was forgotten meanwhile will never run for this push.
+  if (hostname === undefined) return;
+  job.counts[result]++;
+  if (job.envoys.length < pushLimits.listed) job.envoys.push({ envoy, hostname, result });
 }
 
 /** Carries out an operator's request, here or at the bolts it is for. */

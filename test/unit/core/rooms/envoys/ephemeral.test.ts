@@ -156,6 +156,19 @@ test("the count is of the machines at once, and one that signs off makes room", 
   expect(second.execute({ type: "token-envoys", token: id, after: "" })).toMatchObject({ envoys: [{}, {}] });
 });
 
+test("a push does not count a machine that signs off while it waits", () => {
+  const { harness, first, token } = site();
+  const machine = served(first, "a", token);
+  const told = first.ask({ type: "push", bolt: null, choice: { type: "all" }, dryRun: false });
+  harness.settle();
+  expect(machine.checkIn(first, { isLeaving: true })).toBe("left");
+  harness.run(20);
+  expect(first.pushes).toHaveLength(1);
+  for (const { end } of first.pushes.splice(0)) end(false);
+  harness.run(20);
+  expect(told.answer).toMatchObject({ report: { counts: { delivered: 0, queued: 0, unreachable: 0 }, envoys: [] } });
+});
+
 test("EP-104 a ban at any bolt keeps out a forgotten machine, or all of a token, also after a restart", () => {
   const { harness, first, second, token } = site();
   const ban = (name: string): string => said(second.execute({ type: "envoy-ban", name, dryRun: false }));
