@@ -74,7 +74,7 @@ describe.each(["bookworm", "trixie"] as const)("%s", (suite) => {
     east(`vigocli backup restore /mnt/backup ${passphrase} --replace --yes; ${license}; systemctl start vigosrv`);
     expect(east(identity)).toBe(key);
     // A restored bolt refuses a publish until it has caught up.
-    await expect.poll(() => JSON.parse(east("vigocli status -o json")).restored?.state, slowly).not.toBe("behind");
+    await expect.poll(() => east("vigocli status -o json"), slowly).not.toMatch(/"state": *"behind"/u);
     await expectApplied(east, web, "restored");
 
     east(install("vigosrv"));

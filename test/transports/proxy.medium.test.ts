@@ -15,9 +15,8 @@ import { AgentConnections } from "../../transports/grpc/agent-connections.ts";
 import { AgentPort, TestAgent, checkIn } from "../support/agent-port.ts";
 import { listening } from "../support/file-server.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
-import { newTls } from "../support/peer-ends.ts";
+import { newSigner, newTls } from "../support/peer-ends.ts";
 import { tempFolder } from "../support/temp-folder.ts";
-import { newSigner } from "../support/peer-ends.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 
 interface Bolt {

@@ -55,7 +55,8 @@ export function badVersions(scene: Scene): Judge {
     });
   /** A version cannot have broken a machine to which it gives the very catalog of its base. */
   const isUnchanged = (envoy: SimEnvoy, { version, base }: Candidate): boolean => {
-    const [before, after] = [catalogsIn(base, envoy), catalogsIn(version, envoy)];
+    const before = catalogsIn(base, envoy);
+    const after = catalogsIn(version, envoy);
     const isSame = (one: string | null): boolean => one !== null && one === before[0];
     return before.length > 0 && after.length > 0 && [...before, ...after].every(isSame);
   };
