@@ -22,6 +22,7 @@ import { catalogGap, isCatalogOf, leftOutCount, resourcesFor } from "./catalog-t
 import { acceptsFrom } from "./last-word.ts";
 import { hasSteps, serverOf } from "./timeouts.ts";
 import type { Publications } from "./publications.ts";
+import { isServed } from "../machines/exchange.ts";
 
 interface Trial {
   readonly sent: SentRequest;
@@ -102,7 +103,7 @@ export class Errands implements Judge {
   }
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
-    if (reply.type === "policy" || reply.type === "same") {
+    if (isServed(reply)) {
       if (reply.pauses?.pauses.some(({ kind }) => kind === "freeze") === true) this.#frozen.add(envoy);
       else this.#frozen.delete(envoy);
     }
