@@ -3,6 +3,7 @@
  * with a request that is refused or gets no answer, and ends with the next answer that serves it. A machine counts once
  * it has been served, while it runs, and until it is removed.
  */
+import { isServed } from "../../src/core/fleet-model/agent.ts";
 import type { AgentOutcome } from "../../src/core/agent/machine.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { ServiceWatch } from "../world/context.ts";
@@ -21,7 +22,7 @@ export class OutageWatch implements ServiceWatch<SimEnvoy> {
 
   onOutcome(envoy: SimEnvoy, askedUs: number, outcome: AgentOutcome): void {
     if (!outcome.ok || "refusal" in outcome.reply) this.#begin(envoy, askedUs);
-    else if (outcome.reply.type === "same" || outcome.reply.type === "policy") this.onEnd(envoy);
+    else if (isServed(outcome.reply)) this.onEnd(envoy);
   }
 
   onBoltLost(envoy: SimEnvoy): void {

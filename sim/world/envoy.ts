@@ -10,6 +10,7 @@ import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import {
   envoyUnconfirmed,
   travelsOnStream,
+  isServed,
   type AgentReply,
   type AgentRequest,
   type Served,
@@ -784,7 +785,7 @@ export class SimEnvoy implements AgentPorts {
 
   /** The reply as the agent's core gets it: after a thief, if there is one, and the gate for signed policies. */
   #screened(reply: AgentReply, request: AgentRequest): AgentReply {
-    if (reply.type !== "same" && reply.type !== "policy") return reply;
+    if (!isServed(reply)) return reply;
     const offered = this.forge?.(reply) ?? reply;
     this.forge = null;
     if (offered.signing !== undefined) this.#gate ??= this.#openGate();
@@ -874,7 +875,7 @@ export class SimEnvoy implements AgentPorts {
     // A bolt that was paused may answer requests that have timed out; the agent may be served elsewhere by now.
     if (open.id !== this.#requestId) return;
     if (open.onLine === undefined && loop.nowUs > open.lateUs) return this.#timeOut(open);
-    if (reply.message.type === "same" || reply.message.type === "policy") {
+    if (isServed(reply.message)) {
       this.servedMs = Math.floor(loop.nowUs / 1_000);
       this.#context.onServed(this, target);
       this.servedBy = target.bolt();

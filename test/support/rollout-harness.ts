@@ -1,5 +1,5 @@
 /** Bolts of a harness with machines that check in, apply and report as agents do, and that a version can harm. */
-import { ownSoftware, type AgentReply } from "../../src/core/fleet-model/agent.ts";
+import { ownSoftware, isServed, type AgentReply } from "../../src/core/fleet-model/agent.ts";
 import { firstPlacement, type Placement } from "../../src/core/fleet-model/placement.ts";
 import type { Run } from "../../src/core/fleet-model/run.ts";
 import { required } from "../../src/core/kernel/assert.ts";
@@ -71,7 +71,7 @@ export class HarnessMachine {
       this.held = reply.assignment.message.placement;
       return;
     }
-    if (reply.type !== "same" && reply.type !== "policy") return;
+    if (!isServed(reply)) return;
     this.mark = reply.mark ?? this.mark;
     if (reply.wantsRun && this.#last !== null) this.#report(this.#last);
     if (reply.type === "policy") {

@@ -1,5 +1,5 @@
 /** The judges of enrollments, tokens and licenses (P6), and of removals of machines and revocations (P2). */
-import { envoyTakenOut, mayHaveEnrolled, type AgentReply } from "../../../src/core/fleet-model/agent.ts";
+import { envoyTakenOut, mayHaveEnrolled, isServed, type AgentReply } from "../../../src/core/fleet-model/agent.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { Clocks } from "./clocks.ts";
@@ -16,7 +16,6 @@ import { Strangers } from "./strangers.ts";
 import { TokenAnswers } from "./token-answers.ts";
 import { Tokens } from "./tokens.ts";
 import { ephemeralJudges } from "../ephemeral/judges.ts";
-import { isServed } from "../machines/exchange.ts";
 
 export function enrollmentJudges(scene: Scene): Judge[] {
   const knowledge = new Knowledge(scene);

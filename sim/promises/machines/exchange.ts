@@ -9,9 +9,3 @@ export interface Exchange {
   readonly reply: AgentReply;
   readonly atUs: number;
 }
-
-export type Served = Extract<AgentReply, { type: "same" | "policy" }>;
-
-export function isServed(reply: AgentReply): reply is Served {
-  return reply.type === "same" || reply.type === "policy";
-}

@@ -4,6 +4,7 @@
  */
 import {
   isSameSoftware,
+  isServed,
   type AgentReply,
   type AgentRequest,
   type CheckIn,
@@ -17,7 +18,7 @@ import { runPageMax } from "../../../src/core/protocol/durable.ts";
 import { overlaps, type Span } from "../../world/calm.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { isServed, type Exchange } from "./exchange.ts";
+import type { Exchange } from "./exchange.ts";
 
 export type Enroll = Extract<AgentRequest, { type: "enroll" }>;
 

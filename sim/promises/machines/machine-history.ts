@@ -1,10 +1,10 @@
 /** What has happened to one machine: its life, the bolts that served it, what they gave it, and what it ran. */
-import type { AgentReply, CheckIn } from "../../../src/core/fleet-model/agent.ts";
+import { isServed, type AgentReply, type CheckIn, type Served } from "../../../src/core/fleet-model/agent.ts";
 import type { Placement } from "../../../src/core/fleet-model/placement.ts";
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { isServed, type Exchange, type Served } from "./exchange.ts";
+import type { Exchange } from "./exchange.ts";
 import { RunSeries, type Delivery } from "./run-series.ts";
 
 /** A machine is offline after 2.5 check-in intervals, by a clock that may be a tenth fast. */

@@ -3,7 +3,7 @@
  * says truly whether it belongs there. A confirmed rebalance brings every machine home, also across restarts (DR-1).
  */
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
-import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import { isServed, type AgentReply, type AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import { comparePlacements, type Placement } from "../../../src/core/fleet-model/placement.ts";
 import type { BoltId, EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { MoveReport, WhereReport } from "../../../src/core/protocol/moves.ts";
@@ -91,9 +91,9 @@ export class LocationsJudge implements Judge {
         this.#due.set(envoy, { placement, epoch: server.epoch() });
   }
 
-  onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, { type }: AgentReply): void {
+  onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
     const due = this.#due.get(envoy);
-    if (due === undefined || request.type !== "check-in" || (type !== "same" && type !== "policy")) return;
+    if (due === undefined || request.type !== "check-in" || !isServed(reply)) return;
     this.#due.delete(envoy);
     if (comparePlacements(request.held, due.placement) === 0 && due.epoch === by.epoch() && !by.hasFailedWrite())
       this.#scene.fail(

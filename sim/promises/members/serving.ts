@@ -3,7 +3,7 @@
  * one with `policy.accept` leads its machines to no other bolts than those (KE-8). In the end a machine knows where to
  * find the bolts that could take it over.
  */
-import type { AgentReply } from "../../../src/core/fleet-model/agent.ts";
+import { isServed, type AgentReply } from "../../../src/core/fleet-model/agent.ts";
 import { statementLimits, type BoltEndpoint } from "../../../src/core/fleet-model/statement.ts";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -12,7 +12,6 @@ import { isOutside } from "../enrollment/news.ts";
 import type { Judge, Scene } from "../judge.ts";
 import type { Placements } from "./placements.ts";
 import { rejects, type BoltView, type BoltViews } from "./bolt-views.ts";
-import { isServed } from "../machines/exchange.ts";
 
 export function servingJudge(scene: Scene, views: BoltViews, placements: Placements): Judge {
   let mayBeOut = false;

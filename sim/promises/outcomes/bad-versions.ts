@@ -5,15 +5,14 @@
  * O5: a version that has broken five machines within their bake, and most that got it, finishes only if it is told to.
  * O6: no new machine stays broken by a version that is halted, unless the policy has authors.
  */
-import { Malformed } from "../../../src/core/kernel/bytes.ts";
 import { roleOf } from "../../../src/core/pattern/ephemeral.ts";
-import { decodePolicy } from "../../../src/core/policy/codec.ts";
 import type { RolloutStatus } from "../../../src/core/protocol/rollouts.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { Harm, Suffered } from "../../world/harms.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { fingerprintFor } from "../policy/catalog-twin.ts";
+import type { Publications } from "../policy/publications.ts";
 
 /** A version that a server rolls out, and since when. */
 interface Candidate {
@@ -22,7 +21,7 @@ interface Candidate {
   readonly sinceUs: number;
 }
 
-export function badVersions(scene: Scene): Judge {
+export function badVersions(scene: Scene, publications: Publications): Judge {
   const { world, scenario, history } = scene;
   const { checkin, tier1 } = scenario.bolts;
   const running = new Map<SimProcess, Candidate>();
@@ -45,26 +44,20 @@ export function badVersions(scene: Scene): Judge {
   const isResumed = ({ sinceUs }: Candidate): boolean =>
     history.requests.some(({ request, sentUs }) => request.type === "rollout-resume" && sentUs >= sinceUs);
   const namesOf = (envoys: readonly SimEnvoy[]): string => envoys.map(({ hostname }) => hostname).join(", ");
-  /** The catalog of a machine in each publish that was confirmed under this number. */
-  const catalogsIn = (version: number | null, { hostname }: SimEnvoy): (string | null)[] =>
-    history.requests.flatMap(({ request, answer }) => {
-      if (request.type !== "config-publish" || answer?.type !== "published") return [];
-      if (answer.dryRun || answer.version !== version) return [];
-      const policy = decodePolicy(request.policy);
-      return [policy instanceof Malformed ? null : fingerprintFor(policy, hostname)];
-    });
   /** A version cannot have broken a machine to which it gives the very catalog of its base. */
-  const isUnchanged = (envoy: SimEnvoy, { version, base }: Candidate): boolean => {
-    const before = catalogsIn(base, envoy);
-    const after = catalogsIn(version, envoy);
-    const isSame = (one: string | null): boolean => one !== null && one === before[0];
-    return before.length > 0 && after.length > 0 && [...before, ...after].every(isSame);
+  const mayHaveChanged = ({ hostname }: SimEnvoy, { version, base }: Candidate): boolean => {
+    if (base === null) return true;
+    const contents = [base, version].flatMap((number) => publications.contentsNumbered(number));
+    const catalogs = new Set(contents.map((content) => fingerprintFor(content ?? null, hostname)));
+    return catalogs.size > 1 || catalogs.has(null);
   };
 
   const onFinished = (server: SimProcess, result: RolloutStatus, candidate: Candidate): void => {
     const { version, waves, went = 0, withoutFirstBoot = [] } = result;
     const broken = world.envoys.filter(
-      (envoy) => harmsOf(envoy, candidate).length > 0 && !isUnchanged(envoy, candidate),
+      (envoy) =>
+        harmsOf(envoy, candidate).length > 0 &&
+        scene.judges("O1 a version changes the catalog of a broken machine", mayHaveChanged(envoy, candidate)),
     );
     if (broken.length === 0 || !scene.judges("O1 the result of a version that has broken machines", isWhole(candidate)))
       return;

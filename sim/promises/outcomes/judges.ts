@@ -4,6 +4,7 @@
  * it also objects where a rule is wrong, and the judge of that rule agrees with the product.
  */
 import type { Judge, Scene } from "../judge.ts";
+import type { Publications } from "../policy/publications.ts";
 import { badVersions } from "./bad-versions.ts";
 import { groupsGrow } from "./groups-grow.ts";
 import { licenseHolds } from "./license-holds.ts";
@@ -11,7 +12,7 @@ import { machinesAreServed } from "./machines-are-served.ts";
 import { newcomersGetAPolicy } from "./newcomers-get-a-policy.ts";
 import { witnessesCount } from "./witnesses-count.ts";
 
-export function outcomeJudges(scene: Scene): Judge[] {
+export function outcomeJudges(scene: Scene, publications: Publications): Judge[] {
   const all = [badVersions, groupsGrow, licenseHolds, witnessesCount, newcomersGetAPolicy, machinesAreServed];
-  return all.map((judgeOf) => judgeOf(scene));
+  return all.map((judgeOf) => judgeOf(scene, publications));
 }

@@ -5,12 +5,12 @@
  * O9: by another bolt, once its own is down and has been declared dead or replaced by its standby.
  * O10: by some bolt while all run, whatever operators move, drain or switch over.
  */
+import { isServed } from "../../../src/core/fleet-model/agent.ts";
 import type { Span } from "../../world/calm.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { isDryRun, outcomeOf } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
-import { isServed } from "../machines/exchange.ts";
 import { followedMax } from "../machines/record.ts";
 
 /** After these faults a machine may not know where its bolt is, or not trust it. */

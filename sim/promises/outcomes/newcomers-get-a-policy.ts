@@ -2,12 +2,12 @@
  * Checks that a new machine of a group gets a policy within three check-ins, also while a rollout runs, pauses or is
  * halted (O7).
  */
+import { isServed } from "../../../src/core/fleet-model/agent.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { isPublishing } from "../policy/publications.ts";
 import { fingerprintFor } from "../policy/catalog-twin.ts";
-import { isServed } from "../machines/exchange.ts";
 
 export function newcomersGetAPolicy(scene: Scene): Judge {
   const { world, history } = scene;

@@ -3,7 +3,7 @@
  * the time is up or it is released. It is held no longer than that, and tells its bolt of a hold only once its run has
  * ended.
  */
-import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import { isServed, type AgentReply, type AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import type { AgentAct } from "../../world/context.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
@@ -52,7 +52,7 @@ export class HeldAgents implements Judge {
     if (act === "applies" || act === "has applied" || act === "starts") known.isRunning = act === "applies";
     if (message?.type === "check-in" && message.holds !== undefined && known.isRunning)
       fail("calls itself held during a run");
-    if (act !== "is answered" || (message?.type !== "same" && message?.type !== "policy")) return;
+    if (act !== "is answered" || !isServed(message)) return;
     for (const id of message.pauses?.released ?? []) known.ends.delete(id);
     for (const { id, kind, untilMs } of message.pauses?.pauses ?? []) {
       const [kept] = [...known.ends].filter(([one, endUs]) => one !== own && endUs > nowUs);

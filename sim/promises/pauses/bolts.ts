@@ -3,13 +3,18 @@
  * as missing, gives the affected machines no new version, and tells them why. No bolt follows a pause that nobody
  * ordered, or that is over.
  */
-import type { AgentReply, AgentRequest, CheckIn } from "../../../src/core/fleet-model/agent.ts";
+import {
+  isServed,
+  type AgentReply,
+  type AgentRequest,
+  type CheckIn,
+  type Served,
+} from "../../../src/core/fleet-model/agent.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../../invariants/oracle.ts";
 import { outcomeOf } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
-import { isServed, type Served } from "../machines/exchange.ts";
 import { isMatch } from "../policy/catalog-twin.ts";
 import type { Publications } from "../policy/publications.ts";
 import { FrozenNewcomers } from "./newcomers.ts";

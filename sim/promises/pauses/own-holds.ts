@@ -1,12 +1,11 @@
 /** Follows the holds that were set on a machine itself: which bolt was told of each, and whether it could store that. */
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
-import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import { isServed, type AgentReply, type AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import { settingPrefixes } from "../../../src/core/kernel/stored-settings.ts";
 import type { Write } from "../../../src/core/protocol/durable.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
-import { isServed } from "../machines/exchange.ts";
 
 /** A hold that a machine has shown to one bolt at each check-in since `sinceUs`. */
 export interface ShownHold {

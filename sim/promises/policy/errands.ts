@@ -2,7 +2,7 @@
  * What bolts give agents beside their policy. A machine gets only the files and the catalogs for dry runs that are
  * meant for it, makes only dry runs that its authors have signed, and the operator is told what the machine has found.
  */
-import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import { isServed, type AgentReply, type AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { DryRunCatalog, DryRunQuestion, DryRunReport } from "../../../src/core/fleet-model/dry-run.ts";
 import { Malformed } from "../../../src/core/kernel/bytes.ts";
 import { sha256Hex } from "../../../src/core/kernel/digest.ts";
@@ -22,7 +22,6 @@ import { catalogGap, isCatalogOf, leftOutCount, resourcesFor } from "./catalog-t
 import { acceptsFrom } from "./last-word.ts";
 import { hasSteps, serverOf } from "./timeouts.ts";
 import type { Publications } from "./publications.ts";
-import { isServed } from "../machines/exchange.ts";
 
 interface Trial {
   readonly sent: SentRequest;
@@ -160,9 +159,9 @@ export class Errands implements Judge {
     const live = isBase ? given.version : (served?.version ?? 0);
     if (given.version !== Number(asked.version ?? live)) return fail("is not what was asked for");
     if (given.isLive ? given.version !== live : asked.version === null) return fail("is wrong about the live version");
-    const isServed = given.isLive && !isBase;
-    if (served === null || given.version === 0 || (!isServed && !publications.areAllKnown())) return;
-    const trees = isServed ? [served.tree] : [...publications.treesNumbered(given.version)];
+    const isLive = given.isLive && !isBase;
+    if (served === null || given.version === 0 || (!isLive && !publications.areAllKnown())) return;
+    const trees = isLive ? [served.tree] : [...publications.treesNumbered(given.version)];
     const fits = (content: Policy | null): boolean =>
       content === null || isCatalogOf(given.catalog && { bytes: given.catalog }, resourcesFor(content, given.hostname));
     if (!trees.some((tree) => fits(publications.contentOf(tree)))) fail(`has another catalog for ${given.hostname}`);
@@ -183,12 +182,13 @@ export class Errands implements Judge {
       (resourcesFor(content, request.hostname) ?? []).some(
         (one) => "source" in one && one.source?.digest === request.digest,
       );
-    const served = by.status()?.policy ?? null;
-    if (served !== null && (publications.keptAt(by) ?? [publications.contentOf(served.tree)]).some(names)) return;
     // A frozen machine needs the files of the version that its freeze has named.
     const freezes = this.#frozen.has(envoy) ? ordersFor(this.#scene.history, request.hostname, "freeze") : [];
     const frozen = freezes.flatMap((sent) => publications.frozenBy(sent));
-    if (frozen.some((tree) => typeof tree === "string" && names(publications.contentOf(tree)))) return;
+    const isFrozen = frozen.some((tree) => typeof tree === "string" && names(publications.contentOf(tree)));
+    if (!this.#scene.judges("P3 a file is not one of a frozen version", !isFrozen)) return;
+    const served = by.status()?.policy ?? null;
+    if (served !== null && (publications.keptAt(by) ?? [publications.contentOf(served.tree)]).some(names)) return;
     const trees = publications.isSettled()
       ? [served?.tree ?? null]
       : publications.all.flatMap(({ tree }) => tree ?? []);

@@ -14,14 +14,13 @@ import { FirstRuns } from "./first-runs.ts";
 import { Folders } from "./folders.ts";
 import { Interruptions } from "./interruptions.ts";
 import { LastWord } from "./last-word.ts";
-import { Publications } from "./publications.ts";
+import type { Publications } from "./publications.ts";
 import { Pushes } from "./pushes.ts";
 import { Signatures } from "./signatures.ts";
 import { Transfers } from "./transfers.ts";
 import { KeptVersions } from "./kept-versions.ts";
 
-export function policyJudges(scene: Scene): Judge[] {
-  const publications = new Publications(scene);
+export function policyJudges(scene: Scene, publications: Publications): Judge[] {
   const ahead = new Ahead(scene, publications);
   const kinds = [
     LastWord,
@@ -37,11 +36,6 @@ export function policyJudges(scene: Scene): Judge[] {
     FirstRuns,
     Transfers,
   ];
-  const own = [
-    publications,
-    ahead,
-    agentStartsJudge(scene),
-    ...kinds.map((Kind) => new Kind(scene, publications, ahead)),
-  ];
+  const own = [ahead, agentStartsJudge(scene), ...kinds.map((Kind) => new Kind(scene, publications, ahead))];
   return [...own, ...rolloutJudges(scene, publications), ...pauseJudges(scene, publications)];
 }

@@ -1,5 +1,5 @@
 /**
- * The publishes and rollbacks of a run, and which of them replace which. The judges of this folder share this record.
+ * The publishes and rollbacks of a run, and which of them replace which. Judges share this record.
  *
  * One publication replaces another if its bolt served the other when it was ordered, or had confirmed the other. It
  * also replaces what a bolt wrote unseen after a takeover had fenced that bolt. Any other two were made side by side,

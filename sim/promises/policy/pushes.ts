@@ -3,7 +3,7 @@
  * its next check-in. The answer lists the machines that were chosen and no others, and no machine runs for a push that
  * nobody ordered.
  */
-import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import { isServed, type AgentReply, type AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import { pushLimits, type PushAnswer, type PushRequest, type PushSelection } from "../../../src/core/protocol/push.ts";
@@ -113,7 +113,7 @@ export class Pushes implements Judge {
     if (message === undefined || this.#owed.size === 0) return;
     for (const owed of this.#owed.get(envoy) ?? []) {
       if (message.type === "check-in" && owed.checkIn === "none") owed.checkIn = "asked";
-      if ((message.type !== "same" && message.type !== "policy") || owed.checkIn !== "asked") continue;
+      if (!isServed(message) || owed.checkIn !== "asked") continue;
       owed.checkIn = "served";
       owed.busyUs = this.#scene.world.loop.nowUs;
     }

@@ -114,7 +114,9 @@ export class Transfers implements Judge {
     const lacked = envoy.awaitedFiles.find(({ digest }) => envoy.machine.files?.has(digest) !== true);
     if (beganUs === undefined || lacked === undefined || run.counts.failed === 0) return;
     // A rollback ends the wait for a file. ./interruptions.ts judges whether the run's version was withdrawn.
-    if (run.counts.failed === 1 && run.outcomes.some(({ detail }) => detail.startsWith("POLICY_WITHDRAWN:"))) return;
+    const isWithdrawn =
+      run.counts.failed === 1 && run.outcomes.some(({ detail }) => detail.startsWith("POLICY_WITHDRAWN:"));
+    if (!this.#scene.judges("P3 no rollback ends a wait for a file", !isWithdrawn)) return;
     if (this.#scene.judges("P3 a run gets its files", this.#isOwed(envoy, lacked.digest, beganUs)))
       this.#scene.fail("P3", null, `a run fails for a file that the line can carry; ${envoy.hostname}, ${lacked.path}`);
   }

@@ -5,7 +5,7 @@
  * inverse.
  */
 import { requestMs } from "../../../src/core/agent/delays.ts";
-import type { AgentReply, AgentRequest, GuardTerms } from "../../../src/core/fleet-model/agent.ts";
+import { isServed, type AgentReply, type AgentRequest, type GuardTerms } from "../../../src/core/fleet-model/agent.ts";
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import type { AgentAct } from "../../world/context.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
@@ -20,7 +20,6 @@ import type { MachineHistory } from "../machines/machine-history.ts";
 import type { Rollout } from "./rollout.ts";
 import type { Rollouts } from "./rollouts.ts";
 import { stated } from "./plan-twin.ts";
-import { isServed } from "../machines/exchange.ts";
 
 const trialUsMax = 60_000_000;
 const withoutInverse: ReadonlySet<string> = new Set(["package", "command", "user", "group"]);
@@ -108,8 +107,7 @@ export class Guards implements Judge {
     if (act === "is answered") Object.assign(watched, { heardUs: nowUs, trials: 0 });
     if (act === "is answered" && message?.type === "policy")
       watched.guardedUs = message.guard === undefined ? null : (watched.guardedUs ?? nowUs);
-    if (act === "is answered" && (message?.type === "same" || message?.type === "policy") && message.guard)
-      this.#judgeTerms(machine, watched, message.guard);
+    if (act === "is answered" && isServed(message) && message.guard) this.#judgeTerms(machine, watched, message.guard);
     if (act === "is restored" && watched.spell !== null) watched.spell.mayBeOver = true;
     if (act !== "asks" || message?.type !== "check-in") return;
     const wasRefusing = watched.isRefusing;

@@ -3,7 +3,7 @@
  * has acknowledged it, and each doubt is settled in favor of the machine. So this is a lower bound of the harm, by
  * which pauses and halts are demanded. A trial (trials.ts) is the upper bound, by which they are allowed.
  */
-import type { AgentReply, AgentRequest, CheckIn } from "../../../src/core/fleet-model/agent.ts";
+import { isServed, type AgentReply, type AgentRequest, type CheckIn } from "../../../src/core/fleet-model/agent.ts";
 import type { Run } from "../../../src/core/fleet-model/run.ts";
 import { failedIn } from "../../../src/core/fleet-model/run-series.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -12,7 +12,6 @@ import type { MachineHistory } from "../machines/machine-history.ts";
 import type { Paces } from "./paces.ts";
 import { stated } from "./plan-twin.ts";
 import { bakeShare, type Rollout } from "./rollout.ts";
-import { isServed } from "../machines/exchange.ts";
 
 /** An agent whose stream has ended is not offline before this time, unless it has missed its check-ins. */
 const comeBackUs = 10_000_000;

@@ -3,7 +3,7 @@
  * the machine. It also knows which bolts are able to act on what they know, and which hear of each other's.
  */
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
-import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import { isServed, type AgentReply, type AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { BoltId, EnvoyId } from "../../../src/core/kernel/id.ts";
 import { retransmittedUsMax, silenceUs } from "../../world/connection.ts";
 import type { Disturbance } from "../../world/calm.ts";
@@ -17,7 +17,6 @@ import { HarmBound } from "./harm-bound.ts";
 import { Paces } from "./paces.ts";
 import type { Rollout } from "./rollout.ts";
 import type { RolloutJudge, RolloutView } from "./rollouts.ts";
-import { isServed } from "../machines/exchange.ts";
 
 /** One process of a server. */
 interface Life {

@@ -1,7 +1,7 @@
 /**
  * The noise that each machine has really had since it got its last version in a wave: failures, reverts and absence.
  */
-import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import { isServed, type AgentReply, type AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -9,7 +9,6 @@ import type { Scene } from "../judge.ts";
 import type { MachineHistory } from "../machines/machine-history.ts";
 import type { Rollout } from "./rollout.ts";
 import type { RolloutJudge, RolloutView } from "./rollouts.ts";
-import { isServed } from "../machines/exchange.ts";
 
 /** The longest run. */
 const runUs = 2_100_000;

@@ -5,7 +5,7 @@
  */
 import type { Trust } from "../../../src/core/authors/judge.ts";
 import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
-import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import { isServed, type AgentReply, type AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import { upgradeJob, type UpgradeOffer } from "../../../src/core/fleet-model/upgrade.ts";
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import { decodeUtf8 } from "../../../src/core/kernel/utf8.ts";
@@ -18,7 +18,6 @@ import type { SimProcess } from "../../world/process.ts";
 import type { Audit, SentRequest } from "../../invariants/oracle.ts";
 import { outcomeOf } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
-import { isServed } from "../machines/exchange.ts";
 
 /** An agent may be silent for 90 s, and take 30 minutes; clocks drift by a tenth at most. */
 const silenceUs = { least: 80_000_000, most: 101_000_000 };

@@ -3,7 +3,7 @@
  * one process. It sends the same messages as `vigo` and applies nothing.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { AgentReply } from "../../../src/core/fleet-model/agent.ts";
+import { isServed, type AgentReply } from "../../../src/core/fleet-model/agent.ts";
 import type {
   BoltEndpoint,
   SignedAssignment,
@@ -150,7 +150,7 @@ export class LoadAgent {
     const outcome = await sendCheckIn(this.#connection, kind, bytes);
     if (!outcome.ok) return outcome.why === "busy" ? "wait" : "lost";
     const reply = replyOf(outcome);
-    if (reply?.type !== "same" && reply?.type !== "policy") return reply?.type === "wait" ? "wait" : "lost";
+    if (!isServed(reply)) return reply?.type === "wait" ? "wait" : "lost";
     this.#rank = reply.fallback?.message.rank ?? this.#rank;
     return "served";
   }

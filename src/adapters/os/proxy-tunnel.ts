@@ -1,8 +1,9 @@
 /** Opens a tunnel through an HTTP proxy with CONNECT (RFC 9110). The proxy looks up the name of the far end. */
 import { once } from "node:events";
 import { request, type IncomingMessage } from "node:http";
-import { isIP, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import { connect } from "node:tls";
+import { serverNameOf } from "./tls-handshake.ts";
 import { connectionErrorText } from "./connection-error.ts";
 import { anyAddress, connectByName } from "./dialer.ts";
 import { hostOf, optionalText, portOf } from "./proxy-settings.ts";
@@ -89,8 +90,12 @@ export async function secured(url: URL, socket: Socket, signal: AbortSignal, caP
   if (url.protocol !== "https:") return socket;
   const host = hostOf(url);
   const ca = caPem ?? machineAuthorities();
-  const servername = isIP(host) === 0 ? host : "";
-  const secure = connect({ socket, host, servername, ...(ca !== "" && { ca, allowPartialTrustChain: true }) });
+  const secure = connect({
+    socket,
+    host,
+    ...serverNameOf(host),
+    ...(ca !== "" && { ca, allowPartialTrustChain: true }),
+  });
   try {
     // Node 24 drops a request whose socket has unread bytes, as it has when a quick server answers the handshake.
     await once(

@@ -7,7 +7,14 @@ import { cover } from "../kernel/coverage.ts";
 import type { GuardOrder, HeldPolicy, SavedWork } from "./machine.ts";
 import { followLists, isOn, judgeCatalog, passesOff, type Trust } from "../authors/judge.ts";
 import { parseHead, pinText } from "../authors/release.ts";
-import { ownSoftware, type AgentReply, type AgentRequest, type CheckIn, type Served } from "../fleet-model/agent.ts";
+import {
+  ownSoftware,
+  isServed,
+  type AgentReply,
+  type AgentRequest,
+  type CheckIn,
+  type Served,
+} from "../fleet-model/agent.ts";
 import type { DryRunCatalog } from "../fleet-model/dry-run.ts";
 import { equalBytes, Malformed } from "../kernel/bytes.ts";
 import type { Refusal } from "../kernel/refusal.ts";
@@ -103,7 +110,7 @@ export class Gate {
    * reply is turned into a refusal.
    */
   screen(reply: AgentReply, request: AgentRequest, held: HeldPolicy | null): AgentReply {
-    if (reply.type !== "same" && reply.type !== "policy") return reply;
+    if (!isServed(reply)) return reply;
     if (request.type === "check-in" && request.adoptionRequest === null)
       return this.pass(reply, request.hostname, held);
     const refusal = { code: "ANSWER_INVALID", message: "The bolt serves a policy where none was asked for." } as const;

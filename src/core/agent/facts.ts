@@ -2,7 +2,7 @@
  * Has an agent tell its facts in a check-in only when its bolt may lack them (FA-103): after a change, with every receipt,
  * after a request that was not served, and when the bolt asks.
  */
-import type { AgentRequest } from "../fleet-model/agent.ts";
+import { isServed, type AgentRequest } from "../fleet-model/agent.ts";
 import { packFacts } from "../fleet-model/packed-facts.ts";
 import { factNames, type Facts } from "../policy/facts.ts";
 import type { AgentOutcome } from "./machine.ts";
@@ -20,6 +20,5 @@ export function withFacts(request: AgentRequest, facts: Facts, told: ToldFacts):
 export function toldAfter(told: ToldFacts, outcome: AgentOutcome): ToldFacts {
   if (!outcome.ok) return null;
   const { reply } = outcome;
-  const isServed = reply.type === "same" || reply.type === "policy";
-  return (isServed ? reply.wantsFacts !== true : reply.type === "noted") ? told : null;
+  return (isServed(reply) ? reply.wantsFacts !== true : reply.type === "noted") ? told : null;
 }

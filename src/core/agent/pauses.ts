@@ -6,6 +6,7 @@
  * A hold that a bolt has told ends with its time, or when a bolt names it as released. One that says nothing of it may not
  * have heard of it, or be of an earlier release.
  */
+import { isServed } from "../fleet-model/agent.ts";
 import type { ToldPauses } from "../fleet-model/pauses.ts";
 import { cover } from "../kernel/coverage.ts";
 import { ofMs, toMs, type Micros } from "../kernel/time.ts";
@@ -68,7 +69,7 @@ export class PausingAgent extends Agent {
    */
   override step(input: AgentInput, now: Micros): readonly AgentEffect[] {
     const reply = input.type === "reply" && input.outcome.ok ? input.outcome.reply : null;
-    const served = reply?.type === "same" || reply?.type === "policy" ? reply : null;
+    const served = isServed(reply) ? reply : null;
     if (this.#pauses === none && this.#awaited === null && input.type !== "hold" && served?.pauses === undefined) {
       // Nearly every step ends here, where nothing is saved or shown, so neither may be owed.
       invariant(this.#saved === "" && this.#shown === "", "the end of a pause was not saved or shown");

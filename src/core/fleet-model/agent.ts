@@ -166,6 +166,10 @@ export type AgentReply =
 
 export type Served = Extract<AgentReply, { type: "same" | "policy" }>;
 
+export function isServed(reply: { readonly type: string } | null | undefined): reply is Served {
+  return reply?.type === "same" || reply?.type === "policy";
+}
+
 /** Names of the replies in metrics and logs; they stay when names here change. */
 export const replyTexts: Readonly<Record<AgentReply["type"], string>> = {
   enrolled: "enrolled",

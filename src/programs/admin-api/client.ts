@@ -8,6 +8,7 @@ import type { Socket } from "node:net";
 import { addAbortSignal } from "node:stream";
 import { X509Certificate, createHash } from "node:crypto";
 import { connect as connectTls, type TLSSocket } from "node:tls";
+import { serverNameOf } from "../../adapters/os/tls-handshake.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { transferLimits } from "../../core/kernel/transfer.ts";
 import { piecesOf, TransferTimer } from "../../adapters/os/transfer-timer.ts";
@@ -259,12 +260,11 @@ function trustedConnection({ trust, server }: TlsTarget, line: Socket, signal: A
   // A copy of tls/ca may hold an intermediate without its root.
   const ca = pem === "" ? {} : { ca: pem, allowPartialTrustChain: true };
   return new Promise((resolve, reject) => {
-    const isName = !/^[\d.]+$|:/u.test(host);
     const socket = connectTls({
       host,
       socket: line,
       rejectUnauthorized: !("pin" in trust),
-      ...(isName ? { servername: host } : {}),
+      ...serverNameOf(host),
       ...ca,
     });
     const fail = (error: Error): void => {

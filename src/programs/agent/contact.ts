@@ -4,7 +4,7 @@
  * other bolts know only that the machine is not theirs, unless it was removed or must be admitted.
  */
 import { codedLine } from "../../core/kernel/refusal.ts";
-import { envoyTakenOut, envoyUnconfirmed, type AgentReply } from "../../core/fleet-model/agent.ts";
+import { envoyTakenOut, envoyUnconfirmed, isServed, type AgentReply } from "../../core/fleet-model/agent.ts";
 import { wallMs } from "../../adapters/os/clock.ts";
 import type { Connections } from "./running-agent.ts";
 import type { BoltRequest } from "./agent-process.ts";
@@ -75,7 +75,7 @@ export class ContactRecorder {
     if (this.#isUnconfirmed && "refusal" in reply && !isNews) return;
     this.#isUnconfirmed = false;
     this.#waits = reply.type === "wait" ? this.#waits + 1 : 0;
-    if (reply.type === "same" || reply.type === "policy") this.#onServed();
+    if (isServed(reply)) this.#onServed();
     else if (reply.type === "placed") this.#onPlaced(reply.assignment.message.hostname);
     else if (reply.type === "refused" || (reply.type === "wait" && this.#waits >= waitsMax)) {
       this.#save(`${reply.refusal.code}: ${reply.refusal.message}`);

@@ -5,7 +5,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { errorOf } from "../../core/kernel/errors/catalog.ts";
 import type { AppliedRun, ResourceOutcome } from "../../core/fleet-model/run.ts";
-import type { AgentReply } from "../../core/fleet-model/agent.ts";
+import { isServed, type AgentReply } from "../../core/fleet-model/agent.ts";
 import { exitCodes, type ExitCode } from "../../core/kernel/errors/exit-codes.ts";
 import type { SavedEnrollment } from "../../core/agent/machine.ts";
 import type { DeferredStep } from "./apply.ts";
@@ -65,7 +65,7 @@ async function runUntilStopped(options: RunOptions, atStart: RunTarget, log: Log
   const gate = new AuthorsGate(machine.stateFolder);
   const dryRuns = new DryRunJobs({ machine, log, gate, shutdown: shutdown.signal });
   const contact = new ContactRecorder(options.state);
-  const progress: Progress = { reply: null, applied: null, isServed: false };
+  const progress: Progress = { reply: null, applied: null, wasServed: false };
   let end: (failed: Error | null) => void = () => undefined;
   const over = new Promise<Error | null>((resolve) => (end = resolve));
   const agent: RunningAgent = startAgent({
@@ -107,7 +107,7 @@ async function runUntilStopped(options: RunOptions, atStart: RunTarget, log: Log
     onFailed: (caught) => end(caught),
     onStep: (reply) => {
       if (reply !== null) contact.onReply((progress.reply = reply));
-      progress.isServed ||= reply?.type === "same" || reply?.type === "policy";
+      progress.wasServed ||= isServed(reply);
       // A check-in may finish a rename that was cut off.
       machine.hostname = agent.process.saved()?.receipt.message.hostname ?? machine.hostname;
       if (!agent.process.isSettled()) return;
@@ -182,12 +182,12 @@ async function runDeferred(steps: readonly DeferredStep[], log: Log): Promise<vo
 interface Progress {
   reply: AgentReply | null;
   applied: AppliedRun | null;
-  isServed: boolean;
+  wasServed: boolean;
 }
 
-function exitOf({ reply, applied, isServed }: Progress): ExitCode {
+function exitOf({ reply, applied, wasServed }: Progress): ExitCode {
   if (applied !== null && (applied.error !== null || applied.counts.failed > 0)) return exitCodes.failed;
-  if (isServed) return exitCodes.done;
+  if (wasServed) return exitCodes.done;
   return reply?.type === "refused" ? errorOf(reply.refusal.code).exit : exitCodes.timedOut;
 }
 

@@ -4,7 +4,7 @@
  */
 import { withFailure, type AppliedRun, type AwaitedFile } from "../../core/fleet-model/run.ts";
 import type { Hindrance } from "../../core/fleet-model/upgrade.ts";
-import type { AgentReply } from "../../core/fleet-model/agent.ts";
+import { isServed, type AgentReply } from "../../core/fleet-model/agent.ts";
 import type { AgentBoot, EnrollmentSettings, ProvenBolts, RefusedPolicy, SavedWork } from "../../core/agent/machine.ts";
 import { signerOf, type KeyPair } from "../../core/driver/keys.ts";
 import { envoyIdOf, type EnvoyId } from "../../core/kernel/id.ts";
@@ -145,7 +145,7 @@ export function startAgent(options: AgentOptions): RunningAgent {
     hindrance: options.hindrance,
     onStep: (reply) => {
       unsaved.catchUp();
-      if (reply?.type === "same" || reply?.type === "policy") {
+      if (isServed(reply)) {
         const told = { intervalMs: reply.nextMs, spreadMs: reply.spreadMs };
         if (!isSameCadence(cadence, told)) unsaved.save("the check-in interval", () => state.saveCadence(told));
         cadence = told;
