@@ -15,6 +15,10 @@ export interface ShowOptions {
   readonly until?: number;
   readonly show?: string;
   readonly seed?: number;
+  readonly seeds?: unknown;
+  readonly trace?: string;
+  readonly junit?: string;
+  readonly report?: string;
   readonly bytes: boolean;
   readonly realCrypto: boolean;
   readonly output: "text" | "json" | "jsonl";
@@ -31,6 +35,9 @@ export function showStatus(files: readonly ScenarioFile[], options: ShowOptions)
     const text = `--until does not reach into the exercise, which follows the first ${spanText(endOf(scenario) / 1_000)}.`;
     return refuse("USAGE_INVALID", text, "an earlier time, or --report FILE.html, which has the states of all bolts");
   }
+  for (const name of ["seeds", "trace", "junit", "report"] as const)
+    if (options[name] !== undefined)
+      process.stderr.write(`--${name} has no effect beside --until. To use it, leave out --until and --show.\n`);
   const play = { inBytes: options.bytes, realCrypto: options.realCrypto, keepRecords: 0 };
   const run = playUntil(scenario, { seed: options.seed ?? scenario.seed, ...play }, until);
   const bolt = run.find(show);

@@ -152,6 +152,8 @@ test("a bolt's status in the middle of a story", async () => {
   const before = await vigosim(["run", file, "--until", "50s", "--show", "b1", "-o", "json"]);
   const bolts = (JSON.parse(before.stdout) as { bolts: { name: string; marks: string[] }[] }).bolts;
   expect(bolts.map(({ name, marks }) => [name, marks])).toContainEqual(["b3", []]);
+  const traced = await vigosim(["run", file, "--until", "50s", "--show", "b1", "--trace", "trace.jsonl"]);
+  expect(traced).toMatchObject({ code: 0, stderr: expect.stringContaining("--trace has no effect beside --until") });
   for (const [args, code] of [
     [["--until", "90s", "--show", "b9"], "BOLT_UNKNOWN"],
     [["--until", "90s"], "USAGE_INVALID"],
