@@ -44,6 +44,38 @@ test("a finished rollout names the machines that any bolt has left out, but no o
   expect(missingAt(fleet, "east")).toEqual(expected);
 });
 
+/** The rollout has finished without east, which has just heard of that. Its machine b has not checked in since. */
+function finishedWithoutEast(): RolloutHarness {
+  const fleet = new RolloutHarness({ west: ["a"], east: ["b"] });
+  fleet.publish("west", "new", tolerant);
+  fleet.pass(1);
+  fleet.connect("east", false);
+  fleet.bolt("west").execute({ type: "rollout-skip", bolt: "east", dryRun: false });
+  finish(fleet);
+  fleet.connect("east", true);
+  fleet.harness.run(6_000);
+  expect(missingAt(fleet, "west")).toEqual(["b pending"]);
+  return fleet;
+}
+
+test("a machine that has run the version at another bolt is not pending, also when it is back at its own", () => {
+  const fleet = finishedWithoutEast();
+  for (const bolt of ["west", "east"]) {
+    fleet.move("b", bolt);
+    fleet.pass(2);
+    expect(fleet.holding("new")).toEqual(["a", "b"]);
+    expect([fleet.status("west").missing, fleet.status("east").missing]).toEqual([undefined, undefined]);
+  }
+});
+
+test("a machine that gets the version from its own bolt after the finish, and fails on it, stays in the result", () => {
+  const fleet = finishedWithoutEast();
+  fleet.machine("b").does = (says) => (says === "new" ? "fails" : "well");
+  fleet.pass(3);
+  expect(fleet.holding("new")).toEqual(["a", "b"]);
+  expect([missingAt(fleet, "west"), missingAt(fleet, "east")]).toEqual([["b pending"], ["b pending"]]);
+});
+
 test("an agent that is too old is named, and a dead machine that the version does not change is not", () => {
   const fleet = new RolloutHarness({ west: ["a"], east: ["b", "dead"] });
   fleet.machine("b").level = 1;
