@@ -6,7 +6,7 @@
  * Each peer replies which of those envoys it serves, so a source learns of an arrival at any bolt. A bolt of an older
  * release refuses the message; `checkArrivals` in hand-over.ts asks it for arrivals.
  */
-import { canRise, compareHeights, type Placement } from "../../../fleet-model/placement.ts";
+import { canRise, compareHeights, isSamePlacement, type Placement } from "../../../fleet-model/placement.ts";
 import { placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import type { EnvoyId } from "../../../kernel/id.ts";
 import { after, ofMs, type Micros } from "../../../kernel/time.ts";
@@ -110,6 +110,7 @@ export function takeNotices(room: EnvoysRoom, notices: readonly MoveNotice[], ct
   for (const notice of valid) {
     known.keepMove(room, notice, ctx.world);
     correctIfRenamed(room, notice, ctx.world);
+    takeSignOff(room, notice);
   }
   const arrivals = valid.flatMap((notice) => {
     const { envoy } = notice.row;
@@ -130,6 +131,17 @@ export function takeNotices(room: EnvoysRoom, notices: readonly MoveNotice[], ct
     return isLower && room.served.get(envoy)?.software === undefined ? [] : [record];
   });
   return { type: "located", found: toLocated(staying) };
+}
+
+/**
+ * A sign-off at the source counts here once the source has forgotten the machine; until then a rollout may need it. The
+ * next sweep deletes the promise, which would otherwise be announced again when the end of the move has expired.
+ */
+function takeSignOff({ ledger, absent }: EnvoysRoom, notice: MoveNotice): void {
+  const { stage, row, heard } = notice;
+  const record = ledger.get(row.envoy)?.record;
+  if (stage !== "removed" || heard?.hasSignedOff !== true || record?.state.type !== "granted") return;
+  if (isSamePlacement(placementOf(record), known.targetOf(notice))) absent.heard.set(row.envoy, heard);
 }
 
 /** Fleets are searched by hostname, so the others cannot see that a renamed envoy has got past an old move. */
