@@ -71,3 +71,25 @@ for (const [id, scenario, second] of cases) {
     expect(sights[0] ?? troublesIn(run)).toContainEqual(expect.stringMatching(named));
   });
 }
+
+test("a verdict speaks of a restored machine only if one was restored, and not of one that died while it enrolled", () => {
+  const citesRestore = (...steps: readonly string[]): boolean =>
+    playLines([
+      "name: a machine without its enrollment",
+      "bolts: {count: 1, tier1: 5s, checkin: 10s}",
+      "steps:",
+      "  - {at: 0s, do: found, on: b1}",
+      '  - {at: 1s, do: make-token, on: b1, as: web, hostnames: "web-{id}.b1.example.com", uses: 1}',
+      '  - {at: 5s, do: enroll-with, enrollment_token: web, hostname: "{id}"}',
+      '  - {at: 5s, fault: lost-answer, envoys: "*", says: enrolled, until: 10s}',
+      ...steps.map((step) => `  - ${step}`),
+    ]).run.checker.excused.has("enrollment-forgotten");
+  expect(citesRestore('{at: 9s, fault: agent-crash, envoys: "*"}')).toBe(false);
+  expect(
+    citesRestore(
+      '{at: 9s, fault: agent-keep-image, envoys: "*", as: early}',
+      '{at: 60s, fault: agent-old-image, envoys: "*", copy: early}',
+      '{at: 60s, fault: agent-crash, envoys: "*"}',
+    ),
+  ).toBe(true);
+});
