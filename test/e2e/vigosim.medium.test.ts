@@ -153,7 +153,8 @@ test("a bolt's status in the middle of a story", async () => {
   const bolts = (JSON.parse(before.stdout) as { bolts: { name: string; marks: string[] }[] }).bolts;
   expect(bolts.map(({ name, marks }) => [name, marks])).toContainEqual(["b3", []]);
   const traced = await vigosim(["run", file, "--until", "50s", "--show", "b1", "--trace", "trace.jsonl"]);
-  expect(traced).toMatchObject({ code: 0, stderr: expect.stringContaining("--trace has no effect beside --until") });
+  expect(traced.code).toBe(0);
+  expect(traced.stderr).toContain("--trace has no effect beside --until");
   for (const [args, code] of [
     [["--until", "90s", "--show", "b9"], "BOLT_UNKNOWN"],
     [["--until", "90s"], "USAGE_INVALID"],
