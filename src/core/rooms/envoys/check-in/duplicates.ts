@@ -5,7 +5,7 @@
  */
 import { compareKeys } from "../../../fleet-model/fleet-row.ts";
 import type { EnvoyId } from "../../../kernel/id.ts";
-import { after, ofMs, toMs } from "../../../kernel/time.ts";
+import { after, earliest, ofMs, toMs, type Micros } from "../../../kernel/time.ts";
 import { duplicateLimits, type DuplicateEnvoy, type DuplicateNotice } from "../../../protocol/duplicates.ts";
 import type { World } from "../../context.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
@@ -34,6 +34,19 @@ export class Duplicates {
     }
   }
 
+  /** When the next mark expires. */
+  dueAt(): Micros | undefined {
+    const { duplicates } = this.#room;
+    if (duplicates.size === 0) return undefined;
+    let at: Micros | undefined;
+    for (const { until } of duplicates.values()) at = earliest(at, until);
+    return at;
+  }
+
+  dropExpired(now: Micros): void {
+    dropExpired(this.#room.duplicates, now);
+  }
+
   /** The marks that have not expired, sorted by hostname. */
   current({ now }: World): readonly DuplicateEnvoy[] {
     const known = [...this.#room.duplicates.values()];
@@ -47,9 +60,13 @@ export function keepDuplicate(
   { envoy, hostname, addresses, lastsMs }: DuplicateNotice,
   { now, wallMs }: World,
 ): boolean {
-  for (const [id, { until }] of duplicates) if (until <= now) duplicates.delete(id);
+  dropExpired(duplicates, now);
   if (duplicates.size >= duplicateLimits.kept && !duplicates.has(envoy)) return false;
   const duplicate = { envoy, hostname, addresses, seenMs: wallMs };
   duplicates.set(envoy, { duplicate, since: now, until: after(now, ofMs(lastsMs)) });
   return true;
+}
+
+function dropExpired(duplicates: EnvoysRoom["duplicates"], now: Micros): void {
+  for (const [id, { until }] of duplicates) if (until <= now) duplicates.delete(id);
 }
