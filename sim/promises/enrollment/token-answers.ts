@@ -185,7 +185,24 @@ export class TokenAnswers {
       scene.history.hasRewoundSince(token.order.sentUs) ||
       [...token.askers.keys()].some(({ key }) => key.lastAnswer?.request.again === true);
     const mostUses = this.#tokens.mostUses(token) + token.clonedAskers.size;
-    return shown.used > mostUses && !mayCountTwice ? "with too many uses" : null;
+    if (mayCountTwice) return null;
+    const surplus = shown.used - mostUses;
+    // The count of a token with {id} is of the places that are taken at each bolt, and such a machine takes one at both.
+    const isExplained = surplus > 0 && surplus <= this.#endedInAdoption(token);
+    const isDue = scene.judges("P6 no machine has ended while it was adopted", !isExplained);
+    return isDue && surplus > 0 ? "with too many uses" : null;
+  }
+
+  /** The number of ephemeral machines that are down, and that one bolt has adopted while another still holds them. */
+  #endedInAdoption({ askers }: Token): number {
+    const { processes } = this.#truth.scene.world;
+    return [...askers.keys()].filter(({ envoy }) => {
+      if (!envoy.isEphemeral || envoy.isUp()) return false;
+      const records = processes.flatMap(({ disk }) => disk.saved().envoys.map(({ record }) => record));
+      const states = records.filter((record) => record.envoy === envoy.id).map(({ state }) => state);
+      const isAdopted = states.some((state) => state.type === "granted" && state.how === "adopted");
+      return isAdopted && states.some(({ type }) => type === "held");
+    }).length;
   }
 
   #judgeEnvoys(question: Question, id: string, { envoys, next, missing }: AnswerOf<"token-envoys">): void {
