@@ -22,7 +22,7 @@ import { silentCadences } from "../records/presence.ts";
 import * as refusals from "../refusals.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 import { whyNoRoom } from "./admission.ts";
-import { canForget, forget, isKept } from "./forgetting.ts";
+import { canForget, forget, isKept, storeOwedSignOffs } from "./forgetting.ts";
 import { hasSignedOff, isOfflineEphemeral, mayBeWatchedElsewhere } from "./silence.ts";
 import { ofMs } from "../../../kernel/time.ts";
 
@@ -49,6 +49,7 @@ export function makePlace(
 ): NoPlace | null {
   const { world } = ctx;
   if (!hasSeat && world.now < room.ephemeral.lendsUntil) return { refusal: refusals.busy, others: [] };
+  storeOwedSignOffs(room, ctx);
   const isOfToken = (envoy: EnvoyId): boolean =>
     isHere(room, envoy) && room.ephemeral.machines.get(envoy)?.pattern === token.pattern;
   const isSeated = (envoy: EnvoyId): boolean => holdsSeat(room, envoy, world);

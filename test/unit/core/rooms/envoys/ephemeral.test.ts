@@ -211,6 +211,27 @@ test("a machine that has signed off and is still on record alarms no bolt", () =
     expect(fleetFindings(bolt.status(), {})[0]).toMatchObject({ result: "ok", count: 1 });
 });
 
+test("a sign-off that could not be stored is on disk before a newcomer has its place", () => {
+  const { harness, first, second } = site({ checkinUs: ofMs(30_000), forgetAfterUs: ofMs(3_600_000) });
+  const token = tokenFor(first, "b0-{id}.db", 1);
+  const machine = served(first, "a", token);
+  const stallWrites = (stalledSinceMs: number | null): void => {
+    const copy = { standby: second.id, isLinked: true, problem: null, position: 1, acknowledged: 1, behindSince: null };
+    const sync = { isSynchronous: true, asynchronousSinceMs: null, waitingWrites: 0, stalledSinceMs };
+    const status = { sending: { ...copy, ...sync, state: "following" }, kept: [] } as const;
+    first.machine.step({ type: "copy", status }, harness.now);
+  };
+  stallWrites(1);
+  expect(machine.checkIn(first, { isLeaving: true })).toBe("left");
+  harness.run(20);
+  stallWrites(null);
+  served(first, "b", token);
+  expect(recordsAt(first)).toBe(2);
+  first.restart();
+  harness.run(35_000);
+  expect(recordsAt(first)).toBe(1);
+});
+
 test("a removed machine keeps its tombstone, and its token does not let it in again", () => {
   const { harness, first, token } = site();
   const machine = served(first, "a", token);
