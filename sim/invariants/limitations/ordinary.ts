@@ -56,11 +56,12 @@ export const ordinary = {
     explanation:
       "The bolt that had the machine goes on counting it until it hears where the machine is now. The same happens " +
       "after a removal or a restore, and beside a second copy of a server. Meanwhile the machine counts there in " +
-      "the heartbeat, in `vigo_nodes` and against the license, and a push may go to the wrong bolt. Lists, checks, " +
-      "previews and `vigo_fleet_nodes` count it once, at any bolt that has heard from both. You need do nothing.",
+      "the heartbeat, in `vigo_nodes`, in the uses of its token and against the license, and a push may go to the " +
+      "wrong bolt. Lists, checks, previews and `vigo_fleet_nodes` count it once, at any bolt that has heard from " +
+      "both. You need do nothing.",
     shownBy: [],
     whyNotShown: "The bolt cannot know yet, and it passes when it does.",
-    oracles: ["I8", "P2"],
+    oracles: ["I8", "P2", "P6"],
   },
   "push-lost": {
     title: "a push for a machine that is off is lost in a failover",
