@@ -111,9 +111,15 @@ export function onRefusing(scene: Scene, watch: Watch, detail = ""): void {
 
 export function hasSilenceBudget(watch: Watch, scene: Scene): boolean {
   if (scene.room.state.roles.unexcused.has(watch.envoy)) return false;
+  if (isMovedSubstitute(watch, scene)) return false;
   // A sign-off proves that the version has not cut the machine off. Once a wave has passed, one is no reason to halt.
   if (watch.past.hasLeftWell && !isFirstWave(scene, turnOfWatch(watch, scene))) return scene.rollout.hasBudgets;
   return scene.rollout.hasBudgets && (watch.past.hasBaked || !isEarly(watch, scene));
+}
+
+/** The rollout pauses until a substitute has baked, and one that has moved is never lost here. Only a halt ends that wait. */
+function isMovedSubstitute({ envoy, standsFor, past }: Watch, { room: { machines } }: Scene): boolean {
+  return standsFor !== null && !past.hasBaked && machines.get(envoy) === undefined && !machines.isRemoved(envoy);
 }
 
 export function onSilent(scene: Scene, watch: Watch): void {

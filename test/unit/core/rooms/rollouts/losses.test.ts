@@ -127,6 +127,16 @@ test("WV-127 a substitute keeps its place when its bolt is drained", () => {
   expect(fleet.outcome()).toMatchObject({ state: "finished", substitutes: [{ lost }] });
 });
 
+test("WV-127 a halt for a lost substitute stands when its bolt is drained", () => {
+  const fleet = new GroupRollout({ "web.b1": 2, "api.b2": 1 });
+  const harm = { does: "gets-replaced", after: "4s", signs_off: true, envoys: "*.web.b1.example.com" };
+  fleet.publish({ waves: [{ match: ["*.api.b2.example.com"] }, "rest"] }, { harm });
+  const { halts } = fleet.outcome();
+  expect(fleet.status).toMatchObject({ state: "halted", wave: 2, substitutes: [{}] });
+  fleet.play({ do: "drain", on: "b1", bolt: "b1" });
+  expect(fleet.pass(60).status).toMatchObject({ state: "halted", halts });
+});
+
 test("WV-128 a later version with the same catalog does not let a role lose one more", () => {
   const fleet = new GroupRollout({ "web.b1": 4 }).publish({}, { harm: { does: "gets-replaced", after: "15s" } });
   fleet
