@@ -189,7 +189,7 @@ export class TokenAnswers {
     const surplus = shown.used - mostUses;
     // The count of a token with {id} is of the places that are taken at each bolt, and such a machine takes one at both.
     const isExplained = surplus > 0 && surplus <= this.#endedInAdoption(token);
-    const isDue = scene.judges("P6 no machine has ended while it was adopted", !isExplained, "counted-twice");
+    const isDue = scene.judges("P6 no machine has ended while it was adopted", !isExplained, "counted-twice", [to]);
     return isDue && surplus > 0 ? "with too many uses" : null;
   }
 
