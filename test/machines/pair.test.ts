@@ -86,7 +86,8 @@ test("a fleet is switched over and back, and a lost primary replaced, with no wo
   expect(await order(standby, "envoys list")).not.toContain("did not answer, so its machines");
   const pushed = await cli(standby, ["force-push", "--pattern", "ne*"]);
   expect(pushed.out).toMatch(/^not asked: +never.example.com$/mu);
-  expect(await order(standby, "peer status")).toContain("peer remove one --recovery-key-file FILE");
+  // A server that has just been paired gets a few attempts to connect before it is reported.
+  await expect.poll(() => order(standby, "peer status")).toContain("peer remove one --recovery-key-file FILE");
   await refuse(standby, "peer return", "NO_ANSWER");
   await refuse(standby, "peer remove one --yes", "REMOVE_NEEDS_ELDER");
   said.push(await order(standby, `peer remove one --recovery-key-file ${pair.recoveryFile} --yes`));
