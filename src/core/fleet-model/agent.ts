@@ -166,7 +166,7 @@ export type AgentReply =
 
 export type Served = Extract<AgentReply, { type: "same" | "policy" }>;
 
-export function isServed(reply: { readonly type: string } | null | undefined): reply is Served {
+export function isServed(reply: AgentReply | AgentRequest | null | undefined): reply is Served {
   return reply?.type === "same" || reply?.type === "policy";
 }
 

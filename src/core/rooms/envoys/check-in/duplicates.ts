@@ -44,7 +44,8 @@ export class Duplicates {
   }
 
   dropExpired(now: Micros): void {
-    dropExpired(this.#room.duplicates, now);
+    const { duplicates } = this.#room;
+    for (const [envoy, { until }] of duplicates) if (until <= now) duplicates.delete(envoy);
   }
 
   /** The marks that have not expired, sorted by hostname. */
@@ -60,13 +61,8 @@ export function keepDuplicate(
   { envoy, hostname, addresses, lastsMs }: DuplicateNotice,
   { now, wallMs }: World,
 ): boolean {
-  dropExpired(duplicates, now);
   if (duplicates.size >= duplicateLimits.kept && !duplicates.has(envoy)) return false;
   const duplicate = { envoy, hostname, addresses, seenMs: wallMs };
   duplicates.set(envoy, { duplicate, since: now, until: after(now, ofMs(lastsMs)) });
   return true;
-}
-
-function dropExpired(duplicates: EnvoysRoom["duplicates"], now: Micros): void {
-  for (const [id, { until }] of duplicates) if (until <= now) duplicates.delete(id);
 }
