@@ -188,21 +188,9 @@ export class TokenAnswers {
     if (mayCountTwice) return null;
     const surplus = shown.used - mostUses;
     // The count of a token with {id} is of the places that are taken at each bolt, and such a machine takes one at both.
-    const isExplained = surplus > 0 && surplus <= this.#endedInAdoption(token);
+    const isExplained = surplus > 0 && surplus <= endedInAdoption(token, askedBy(scene, question, missing));
     const isDue = scene.judges("P6 no machine has ended while it was adopted", !isExplained, "counted-twice", [to]);
     return isDue && surplus > 0 ? "with too many uses" : null;
-  }
-
-  /** The number of ephemeral machines that are down, and that one bolt has adopted while another still holds them. */
-  #endedInAdoption({ askers }: Token): number {
-    const { processes } = this.#truth.scene.world;
-    return [...askers.keys()].filter(({ envoy }) => {
-      if (!envoy.isEphemeral || envoy.isUp()) return false;
-      const records = processes.flatMap(({ disk }) => disk.saved().envoys.map(({ record }) => record));
-      const states = records.filter((record) => record.envoy === envoy.id).map(({ state }) => state);
-      const isAdopted = states.some((state) => state.type === "granted" && state.how === "adopted");
-      return isAdopted && states.some(({ type }) => type === "held");
-    }).length;
   }
 
   #judgeEnvoys(question: Question, id: string, { envoys, next, missing }: AnswerOf<"token-envoys">): void {
@@ -251,4 +239,14 @@ export class TokenAnswers {
     const { scene } = this.#truth;
     return askedBy(scene, question, missing).includes(server) && !mayHaveForgotten(scene, server, sinceUs);
   }
+}
+
+/** The number of ephemeral machines that are down, and that one of these bolts has adopted while another still holds them. */
+function endedInAdoption({ askers }: Token, bolts: readonly SimProcess[]): number {
+  return [...askers.keys()].filter(({ envoy }) => {
+    if (!envoy.isEphemeral || envoy.isUp()) return false;
+    const states = bolts.flatMap((server) => server.bolt()?.ledger.get(envoy.id)?.record.state ?? []);
+    const isAdopted = states.some((state) => state.type === "granted" && state.how === "adopted");
+    return isAdopted && states.some(({ type }) => type === "held");
+  }).length;
 }
