@@ -58,13 +58,13 @@ export const ordinary = {
       "after a removal or a restore, and beside a second copy of a server. Meanwhile the machine counts there in " +
       "the heartbeat, in `vigo_nodes`, in the uses of its token and against the license, and a push may go to the " +
       "wrong bolt. Lists, checks, previews and `vigo_fleet_nodes` count it once, at any bolt that has heard from " +
-      "both. You need do nothing.",
+      "both. An ephemeral machine that ends meanwhile counts twice until `envoys.forget_after` has passed.",
     shownBy: [],
     whyNotShown: "The bolt cannot know yet, and it passes when it does.",
     oracles: ["I8", "P2", "P6"],
   },
   "push-lost": {
-    title: "a push for a machine that is off is lost in a failover",
+    title: "a stored push can be lost, as in a failover",
     explanation:
       "A push for a machine that is off is stored only at the machine's bolt. It is lost in a failover, with that " +
       "bolt's database, or if a second copy of the server or machine gets it. It also ends when the bolt forgets an " +

@@ -116,7 +116,7 @@ export const restores = {
     oracles: ["P5", "P7", "P10", "P11"],
   },
   "run-reported-again": {
-    title: "a restored agent reports a run again",
+    title: "a restored or cloned agent reports a run again",
     explanation:
       "If an agent was cloned or restored from a backup, it may report a run a second time under a new number. If " +
       "that agent returns to an earlier bolt, or to one that has forgotten it, it may also overwrite the run with " +

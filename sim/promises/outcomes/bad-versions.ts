@@ -44,7 +44,7 @@ export function badVersions(scene: Scene, publications: Publications): Judge {
   const isResumed = ({ sinceUs }: Candidate): boolean =>
     history.requests.some(({ request, sentUs }) => request.type === "rollout-resume" && sentUs >= sinceUs);
   const namesOf = (envoys: readonly SimEnvoy[]): string => envoys.map(({ hostname }) => hostname).join(", ");
-  /** A version cannot have broken a machine to which it gives the very catalog of its base. */
+  /** Whether the version may give the machine another catalog than its base does. Only then can it have broken the machine. */
   const mayHaveChanged = ({ hostname }: SimEnvoy, { version, base }: Candidate): boolean => {
     if (base === null) return true;
     const contents = [base, version].flatMap((number) => publications.contentsNumbered(number));

@@ -127,6 +127,22 @@ test("WV-127 a substitute keeps its place when its bolt is drained", () => {
   expect(fleet.outcome()).toMatchObject({ state: "finished", substitutes: [{ lost }] });
 });
 
+test("WV-127 a slow drain that moves a living substitute of a later wave halts nothing", () => {
+  const fleet = new GroupRollout({ "web.b1": 12, "api.b2": 1 });
+  fleet.publish({ waves: [{ match: ["*.api.b2.example.com"] }, { rest: true, bake: "3m" }] });
+  fleet.until(({ waves }) => waves[1]?.applied === 12);
+  const [lost] = fleet.end(
+    fleet
+      .holding(2)
+      .filter(({ hostname }) => hostname.includes(".web."))
+      .slice(0, 1),
+  );
+  fleet.until(({ substitutes }) => substitutes !== undefined);
+  fleet.play({ fault: "delay", by: "800ms" });
+  fleet.play({ do: "drain", on: "b1", bolt: "b1", rate: 1 });
+  expect(fleet.outcome()).toMatchObject({ state: "finished", substitutes: [{ lost }] });
+});
+
 test("WV-127 a halt for a lost substitute stands when its bolt is drained", () => {
   const fleet = new GroupRollout({ "web.b1": 2, "api.b2": 1 });
   const harm = { does: "gets-replaced", after: "4s", signs_off: true, envoys: "*.web.b1.example.com" };
