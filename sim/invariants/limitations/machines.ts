@@ -45,7 +45,7 @@ export const machines = {
     title: "a refused reassign leaves its offer",
     explanation:
       "After a refused `reassign`, the target bolt may still expect the machine, without serving it. If the machine " +
-      "later cannot reach its own bolt, it may move there after all.",
+      "later cannot reach its own bolt, it may move there after all. It then stays as if the `reassign` had worked.",
     shownBy: [],
     whyNotShown: "Nothing is to be done: one bolt serves the machine either way.",
     oracles: ["P1", "P2"],

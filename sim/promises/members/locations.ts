@@ -86,9 +86,14 @@ export class LocationsJudge implements Judge {
     if (type !== "due" || this.#rebalanced.size === 0) return;
     const writes = effects.flatMap((effect) => (effect.type === "store" ? effect.writes : []));
     if (!writes.some((write) => write.type === "setting" && write.name === "rebalance" && write.value === "")) return;
-    for (const { envoy, placement } of this.#leftBehind(server))
-      if (this.#placements.ordersAbout(envoy, "reassign").length === 0)
+    for (const { envoy, placement } of this.#leftBehind(server)) {
+      // A rebalance leaves a machine where an operator has put it.
+      if (this.#placements.ordersAbout(envoy, "reassign").length > 0) continue;
+      const isPinned = server.bolt()?.ledger.get(envoy.id)?.record.placedBy === "operator";
+      const isByOffer = isPinned && this.#orders.mayHaveLeftOffer(envoy, server.id);
+      if (this.#scene.judges("P2 no earlier offer explains a stay", !isByOffer, "offer-left", [envoy]))
         this.#due.set(envoy, { placement, epoch: server.epoch() });
+    }
   }
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {

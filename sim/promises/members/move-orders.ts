@@ -4,6 +4,7 @@
  */
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { MoveRequest } from "../../../src/core/protocol/moves.ts";
+import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../../invariants/oracle.ts";
 import { isDryRun, outcomeOf } from "../history.ts";
@@ -58,6 +59,16 @@ export class MoveOrders {
 
   partiesOf(sent: SentRequest): Parties {
     return this.#parties.get(sent) ?? { from: undefined, to: undefined };
+  }
+
+  /** Whether a reassign to this bolt failed at its source when the target may have had the offer already. */
+  mayHaveLeftOffer({ hostname }: SimEnvoy, to: BoltId): boolean {
+    return this.#scene.history.requests.some((sent) => {
+      const { request, answer } = sent;
+      if (request.type !== "reassign" || request.dryRun || answer?.type !== "refused") return false;
+      const isLate = ["STORAGE_READONLY", "PLACEMENT_CHANGED", "TARGET_UNAVAILABLE"].includes(answer.refusal.code);
+      return isLate && hostname.startsWith(request.envoy) && this.partiesOf(sent).to?.id === to;
+    });
   }
 
   /** The server that a key or a name meant to the bolt that got the order. */

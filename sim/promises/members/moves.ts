@@ -182,22 +182,12 @@ export class MovesJudge implements Judge {
     if (target !== undefined && !this.#orders.mayBeActive(target, fromUs - handOverUs))
       this.#scene.fail("P2", by, `has handed ${what}, which is being drained`, "orders");
     if (isReassigned) return;
-    const isByOffer = order === undefined && by.id !== held.owner && this.#wasOffered(envoy, to);
+    const isByOffer = order === undefined && by.id !== held.owner && this.#orders.mayHaveLeftOffer(envoy, to);
     if (this.#scene.judges("P2 no earlier offer explains a move", !isByOffer, "offer-left", [envoy])) {
       if (order === undefined)
         this.#scene.fail("P2", by, `has handed ${what}, and no order in force says so`, "orders");
       else if (other === undefined && isDirect) this.#judgeRate(order, by);
     }
-  }
-
-  /** Whether a reassign to this bolt failed at its source when the target may have had the offer already. */
-  #wasOffered({ hostname }: SimEnvoy, to: BoltId): boolean {
-    return this.#scene.history.requests.some((sent) => {
-      const { request, answer } = sent;
-      if (request.type !== "reassign" || request.dryRun || answer?.type !== "refused") return false;
-      const isLate = ["STORAGE_READONLY", "PLACEMENT_CHANGED", "TARGET_UNAVAILABLE"].includes(answer.refusal.code);
-      return isLate && hostname.startsWith(request.envoy) && this.#orders.partiesOf(sent).to?.id === to;
-    });
   }
 
   /** A drain spreads only the machines whose next owner it cannot reach, or does not trust. */
