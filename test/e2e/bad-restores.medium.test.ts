@@ -69,6 +69,8 @@ test("EN-2 EN-7 PL-104 a restored bolt reopens no token and serves no removed ma
   await expect
     .poll(() => east.ask("envoys", { source: "local" }))
     .toMatchObject({ envoys: [{ envoy: served?.envoy }] });
+  // The use of a token reaches east a moment later, but at the latest with the next order that west logs.
+  expect((await cli(west, ["envoys", "token", "revoke", await tokenOf(west, "*"), "--yes"])).code).toBe(0);
   expect(await restore()).toContain("does not bring back machines removed or enrollment tokens revoked");
   await expect.poll(() => checkIn(successor)).toBe("served");
   expect(await checkIn(old)).toContain("ENVOY_REMOVED");
