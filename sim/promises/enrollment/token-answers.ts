@@ -243,9 +243,10 @@ export class TokenAnswers {
 
 /** The number of ephemeral machines that are down, and that one of these bolts has adopted while another still holds them. */
 function endedInAdoption({ askers }: Token, bolts: readonly SimProcess[]): number {
+  const records = bolts.flatMap(({ disk }) => disk.saved().envoys.map(({ record }) => record));
   return [...askers.keys()].filter(({ envoy }) => {
     if (!envoy.isEphemeral || envoy.isUp()) return false;
-    const states = bolts.flatMap((server) => server.bolt()?.ledger.get(envoy.id)?.record.state ?? []);
+    const states = records.filter((record) => record.envoy === envoy.id).map(({ state }) => state);
     const isAdopted = states.some((state) => state.type === "granted" && state.how === "adopted");
     return isAdopted && states.some(({ type }) => type === "held");
   }).length;

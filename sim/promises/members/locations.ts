@@ -89,8 +89,9 @@ export class LocationsJudge implements Judge {
     for (const { envoy, placement } of this.#leftBehind(server)) {
       // A rebalance leaves a machine where an operator has put it.
       if (this.#placements.ordersAbout(envoy, "reassign").length > 0) continue;
-      const isPinned = server.bolt()?.ledger.get(envoy.id)?.record.placedBy === "operator";
-      const isByOffer = isPinned && this.#orders.mayHaveLeftOffer(envoy, server.id);
+      const isByOffer =
+        this.#orders.mayHaveLeftOffer(envoy, server.id) &&
+        server.disk.saved().envoys.some(({ record }) => record.envoy === envoy.id && record.placedBy === "operator");
       if (this.#scene.judges("P2 no earlier offer explains a stay", !isByOffer, "offer-left", [envoy]))
         this.#due.set(envoy, { placement, epoch: server.epoch() });
     }
