@@ -80,7 +80,8 @@ test("a bad publish halts, machines are moved, and one more is enrolled, by the 
   };
   const [, bad = ""] = /^ {2}(npx vigocli config publish --stacks .*)/mu.exec(started.output()) ?? [];
   expect(typed(`${bad} --yes 2>&1; [ $? = 7 ]`)).toMatch(/greeting\.sh.*Syntax error/u);
-  typed("npx vigocli rollout abort --wait");
+  // The canary's guard removes the file and its folder.
+  expect(typed("npx vigocli rollout abort --wait")).not.toContain("stays");
   for (const line of commands) typed(line);
   const listed = typed("npx vigocli envoys list --source fanout");
   expect(listed).toMatch(/web1\.west\.example\.com +west/u);

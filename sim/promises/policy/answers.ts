@@ -11,6 +11,7 @@ import { policyDigest } from "../../../src/core/policy/live.ts";
 import type { Policy } from "../../../src/core/policy/policy.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { PolicyAnswer, Published, VersionReport } from "../../../src/core/protocol/policy.ts";
+import type { RolloutBrief } from "../../../src/core/protocol/rollouts.ts";
 import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
 import { sampleSecret } from "../../scenario/sample-crates.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
@@ -26,11 +27,18 @@ import { keepAt } from "./kept-versions.ts";
 
 type AnswerOf<Type> = Extract<PolicyAnswer, { type: Type }>;
 
+/** How things stood when a request came. */
+interface Moment {
+  readonly machines: number;
+  readonly wereAllServed: boolean;
+  readonly rollout: RolloutBrief | null;
+}
+
 export class Answers implements Judge {
   readonly #scene: Scene;
   readonly #publications: Publications;
-  /** The requests that came while no version was under way, how many machines there were, and whether all were served. */
-  readonly #settled = new WeakMap<SentRequest, { readonly machines: number; readonly wereAllServed: boolean }>();
+  /** The requests that came while no version was under way. */
+  readonly #settled = new WeakMap<SentRequest, Moment>();
 
   /** The last run that changed each machine. */
   readonly #changedUs = new WeakMap<SimEnvoy["machine"], number>();
@@ -47,8 +55,9 @@ export class Answers implements Judge {
   onRequest(sent: SentRequest): void {
     const { request, to } = sent;
     const isCompared = ["config-publish", "config-rollback", "config-status"].includes(request.type);
-    if (isCompared && this.#publications.isSettled(sent))
-      this.#settled.set(sent, { machines: this.#scene.world.envoys.length, wereAllServed: this.#areAllServed(to) });
+    if (!isCompared || !this.#publications.isSettled(sent)) return;
+    const machines = this.#scene.world.envoys.length;
+    this.#settled.set(sent, { machines, wereAllServed: this.#areAllServed(to), rollout: to.status()?.rollout ?? null });
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
@@ -205,19 +214,32 @@ export class Answers implements Judge {
       .filter((one) => old.plan === undefined || isGiven(one))
       .map(({ hostname }) => hostname);
     const least = given.length === envoys.length ? dropped : droppedBetween(old, content, [...new Set(given)]);
+    const reverting = this.#revertingBy(sent, content);
     const { stays, jobs } = leaving ?? {};
     const listed = [...(stays?.resources ?? []), ...(jobs?.resources ?? [])];
     const isWhole = listed.length === (stays?.count ?? 0) + (jobs?.count ?? 0);
     if (stays?.resources.some(({ resource }) => resource.startsWith("cron ")) === true) return "says that a job stays";
     for (const id of new Set([...dropped.keys(), ...listed.map(({ resource }) => plainId(resource))])) {
       const machines = listed.reduce((sum, one) => sum + (plainId(one.resource) === id ? one.machines : 0), 0);
+      const isReverted = reverting !== "no" && /^(?:file|symlink|cron|service) /u.test(id);
+      if (isReverted && reverting === "surely" && machines > 0) return `says that ${id} stays, which guards revert`;
       const truly = dropped.get(id) ?? 0;
       const isWrong = /^(?:package|symlink|cron|service) /u.test(id)
-        ? machines > truly || (machines < (least.get(id) ?? 0) && isWhole)
+        ? machines > truly || (machines < (least.get(id) ?? 0) && isWhole && !isReverted)
         : id.startsWith("file ") && machines > truly;
       if (isWrong) return `says that ${id} leaves ${machines} machines, where it leaves ${truly}`;
     }
     return null;
+  }
+
+  /** Whether this content leads back to the base of a rollout. One that is running may finish before the answer is made. */
+  #revertingBy(sent: SentRequest, content: Policy): "no" | "perhaps" | "surely" {
+    const { state, base = null, lacksBase } = this.#settled.get(sent)?.rollout ?? {};
+    if (base === null || (state !== "running" && state !== "halted")) return "no";
+    const bases = this.#publications.contentsNumbered(base);
+    const equal = bases.filter((one) => one !== undefined && changesBetween(one, content).length === 0);
+    if (state === "halted" && lacksBase !== true && equal.length === bases.length) return "surely";
+    return equal.length > 0 || bases.includes(undefined) ? "perhaps" : "no";
   }
 
   #whyWrongHistory({ to }: SentRequest, { versions, older }: AnswerOf<"policy-history">): string | null {

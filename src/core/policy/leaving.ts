@@ -11,6 +11,7 @@ import { escapeUnsafe } from "../kernel/text.ts";
 import { atOnce, memoizedInSlices, sliceEnds, type Sliced } from "../kernel/slices.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import { grantId, grantsKeptBy, grantsOf, isOfSystem, keepersOfGrant, leaveCommand, type Grant } from "./grants.ts";
+import { isIrreversible } from "./irreversible.ts";
 import { contentFor, cratesByName, fillResource, LivePolicy } from "./live.ts";
 import { isAbsent } from "./merge.ts";
 import type { Crate, Policy, PolicyLine, Variables } from "./policy.ts";
@@ -115,11 +116,15 @@ export function leavingOf(before: LivePolicy, after: Policy, machines: ReadonlyM
   return atOnce(leavingInSlices(before, after, machines));
 }
 
+/** With `isReverted`, the machines' guards take `before` back, so only what they cannot undo is left. */
 export function* leavingInSlices(
   before: LivePolicy,
   after: Policy,
   machines: ReadonlyMap<Hostname, boolean>,
+  isReverted = false,
 ): Sliced<Leaving> {
+  const lastingIn = (resources: readonly Resource[]): readonly Thing[] =>
+    thingsOf(isReverted ? resources.filter(isIrreversible) : resources);
   const old = cratesByName(before.policy.crates);
   const next = cratesByName(after.crates);
   const stays = new Tally();
@@ -129,7 +134,7 @@ export function* leavingInSlices(
     const gets = partsOf(next, moves[0]?.to);
     yield;
     const kept = keptBy(gets.fixed);
-    const gone = [...distinct(thingsOf(had.fixed).filter((one) => leaves(one, kept)))];
+    const gone = [...distinct(lastingIn(had.fixed).filter((one) => leaves(one, kept)))];
     const keepers = new Set(gone.flatMap(([, one]) => keepersOf(one)));
     // A resource of the new policy may, with a line's variables filled in, still manage something in `gone`. That is
     // rare, so `gone` is filtered once for all lines that keep the same things, and the result is shared.
@@ -137,7 +142,7 @@ export function* leavingInSlices(
     for (const { from, to, count, removesJobs } of moves) {
       yield;
       const alsoKept = keptBy(gets.filledFor(to));
-      const filled = thingsOf(had.filledFor(from)).filter((one) => leaves(one, kept) && leaves(one, alsoKept));
+      const filled = lastingIn(had.filledFor(from)).filter((one) => leaves(one, kept) && leaves(one, alsoKept));
       const own = withoutCovered([...distinct(filled)]);
       for (const tally of [stays, jobs]) {
         const belongs = ([, { kind }]: Left): boolean => (removesJobs && kind === "cron") === (tally === jobs);

@@ -137,14 +137,14 @@ export function* leavingReport(
 ): Sliced<{ readonly leaving?: LeavingReport }> {
   const { census, oldAgents, policy: live, rollout } = fleets;
   if (live === null) return {};
-  // Going back to the base of a rollout takes nothing from the machines that have kept it.
+  // Going back to the base of a rollout takes nothing from the machines that have kept it. The others revert.
   const base = rollout?.base?.policy;
   const isBack = base !== undefined && (yield* allChangesInSlices(base, next)).length === 0;
   const keepsBase = isBack ? yield* keepingBase(fleets) : () => false;
   const machines = new Map<Hostname, boolean>();
   yield* eachInSlices(hostnames, (one) => keepsBase(one) || machines.set(one, census?.machines.get(one) ?? true));
   for (const [hostname, level] of oldAgents) if (!keepsBase(hostname)) machines.set(hostname, level >= composedLevel);
-  const { stays, jobs } = yield* leavingInSlices(live, next, machines);
+  const { stays, jobs } = yield* leavingInSlices(live, next, machines, isBack);
   return stays.count + jobs.count + uncounted.length === 0 ? {} : { leaving: { stays, jobs, uncounted } };
 }
 

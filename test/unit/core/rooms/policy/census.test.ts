@@ -5,6 +5,7 @@ import type { Resource } from "../../../../../src/core/policy/resource.ts";
 import { a } from "../../../../support/apply-catalog.ts";
 import { checkIn } from "../../../../support/harness-agents.ts";
 import { Harness } from "../../../../support/harness.ts";
+import { planOf, RolloutHarness } from "../../../../support/rollout-harness.ts";
 import { keyOf } from "../../../../support/toy-signatures.ts";
 
 test("machines of other bolts count at once, a silent bolt is named, and old agents keep their jobs", () => {
@@ -30,4 +31,17 @@ test("machines of other bolts count at once, a silent bolt is named, and old age
   ];
   const leaving = { stays: { resources }, jobs: { count: 1, machines: 511 }, uncounted: ["d"] };
   for (const dryRun of [true, false]) expect(publish([], dryRun)).toMatchObject({ dryRun, leaving });
+});
+
+test("an abort names only what the canary's guard cannot revert", () => {
+  const fleet = new RolloutHarness({ west: ["a", "b"] });
+  const crates = [{ name: "one", variables: [], resources: [a("file"), a("cron"), a("package")] }];
+  const lines = [{ match: "*", crates: ["one"], variables: [] }];
+  const policy = encodePolicy({ lines, crates, sources: [], plan: planOf("a") });
+  fleet.bolt("west").execute({ type: "config-publish", policy, comment: "", dryRun: false });
+  fleet.pass(1);
+  const stays = { resources: [{ resource: "package package", machines: 1 }] };
+  expect(fleet.bolt("west").execute({ type: "rollout-abort", comment: "", dryRun: false })).toMatchObject({
+    leaving: { stays, jobs: { count: 0 } },
+  });
 });
