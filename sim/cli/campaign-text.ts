@@ -29,6 +29,8 @@ const tierTexts: readonly (readonly [Tier, string])[] = [
 
 /** Where the files of failures are, how they were played, and what stands before `vigosim` in a command. */
 interface Replay {
+  /** The file of `--report`. */
+  readonly report?: string;
   readonly out: string;
   readonly bytes: boolean;
   readonly realCrypto?: boolean;
@@ -42,7 +44,7 @@ export function failureText(run: RunReport, first: Cause, replay: Replay): strin
   const lines =
     first.is_history === true
       ? [`FAIL  ${run.scenario}`, `      ${first.message}`, `      again: ${again}`]
-      : linesOf(run, again).split("\n");
+      : linesOf(run, again, false, replay.report).split("\n");
   return textOf([...lines, ...shrinkLines(first, replay)]).trimEnd();
 }
 

@@ -80,7 +80,7 @@ async function run(paths: readonly string[], options: RunOptions): Promise<void>
   const count = files.length * seedsOf(0, options).count;
   const toPlay = orders(files, options, () => output.hasRoomForTimeline());
   for await (const played of withProgress(playAll(files, toPlay, options, options.jobs), count)) {
-    output.add(played, linesOf(played.report, repeatCommand(played.report, options), count === 1));
+    output.add(played, linesOf(played.report, repeatCommand(played.report, options), count === 1, options.report));
     reportUnwritten(played.traceFailure);
   }
   output.finish();

@@ -39,7 +39,9 @@ export class RunOutput {
     if (text === "") this.#hasUnprinted = true;
     const { output } = this.#options;
     if (output === "text" && text !== "")
-      process.stdout.write(`${text ?? linesOf(report, repeatCommand(report, this.#options))}\n`);
+      process.stdout.write(
+        `${text ?? linesOf(report, repeatCommand(report, this.#options), false, this.#options.report)}\n`,
+      );
     if (output === "jsonl") process.stdout.write(jsonLine(report));
   }
 

@@ -152,11 +152,11 @@ export function repeatCommand({ file, seed, on }: Pick<RunReport, "file" | "seed
 
 /**
  * The verdict line; below it a line for each violation, refusal and warning, and the command that repeats the run. A run that
- * is alone in the output also tells what its faults have struck, and its figures.
+ * is alone in the output also tells what its faults have struck, and its figures. `report` is the file of `--report`.
  */
-export function linesOf(run: RunReport, repeat: string, isAlone = false): string {
+export function linesOf(run: RunReport, repeat: string, isAlone = false, report = "--report FILE.html"): string {
   const head = verdictLine(run, figuresOf(run));
-  const next = run.ok ? [] : [`      again: ${repeat}`, "      --report FILE.html tells the whole story"];
+  const next = run.ok ? [] : [`      again: ${repeat}`, `      ${report} tells the whole story`];
   if (run.folder !== undefined) next.push(`      data and logs: ${run.folder}`);
   const struck = isAlone ? (run.faults ?? []).filter((fault) => fault.struck > 0) : [];
   const notes = [...struck.map(({ text }) => text), ...measuredLines(run, isAlone), ...warningLines(run)].map(

@@ -44,6 +44,17 @@ test("a failure around a file is saved in another folder, from which vigosim run
   expect(readFileSync(`${report}`, "utf8")).toContain("around-my-motd");
 });
 
+test("a failed run names its report, or else the option that writes one", async () => {
+  const folder = tempFolder();
+  const file = scenarioIn(folder, cut);
+  const report = join(folder, "story.html");
+  expect((await vigosim(["run", file])).stdout).toContain("  --report FILE.html tells the whole story");
+  for (const command of [["run"], ["fuzz", "--seed", "1", "--out", folder]])
+    expect((await vigosim([...command, file, "--report", report])).stdout).toContain(
+      `  ${report} tells the whole story`,
+    );
+});
+
 test("shrink writes a new file beside the scenario, and replaces none unless told to", async () => {
   const file = scenarioIn(tempFolder(), cut);
   const text = readFileSync(file, "utf8");
