@@ -187,7 +187,8 @@ function fields(form: Schema, omitted: readonly string[]): string {
 /** A field's description, followed by the words that it takes, its maximum and its default. */
 function about(field: Schema): string {
   const { maximum = Infinity } = field;
-  const words = formsOf(field).flatMap((form) => (form.items ?? form.propertyNames ?? form).enum ?? form.const ?? []);
+  const all = formsOf(field).flatMap((form) => (form.items ?? form.propertyNames ?? form).enum ?? form.const ?? []);
+  const words = [...new Set(all)];
   const preset = typeof field.default === "string" ? field.default : JSON.stringify(field.default);
   return [
     plain(field.description),
