@@ -40,7 +40,8 @@ test("a halt shows with its cause, and the rollout is resumed, halted, freed of 
   await ann.expectSound();
 
   writeTrialStacks(east.dataDir);
-  appendFileSync(join(stacks, "configcrates", "welcome.vgo"), "  - {file: /etc/issue, content: fixed}\n");
+  const fix = '  - {file: /etc/issue, content: fixed}\n  - {package: figlet, when: envoy.system == "none"}\n';
+  appendFileSync(join(stacks, "configcrates", "welcome.vgo"), fix);
   expectAnswer(await east.ask("config-publish", { message: "a fix" }), "published");
   await ann.sees("1 baking");
   await ann.sees(/The canary \w+\.west\.example\.com is baking/u);
@@ -55,7 +56,10 @@ test("a halt shows with its cause, and the rollout is resumed, halted, freed of 
   await ann.sees("it waits for west");
   await ann.expectSound();
   await ann.order("Go on without a bolt", "goes on without that bolt");
-  await ann.order("Abort", "Published as version 4.");
+  await ann.begin("Abort", {});
+  await ann.sees("left on machines: package figlet.");
+  await ann.confirm("Published as version 4.");
+  await ann.close();
   await ann.sees("Aborted in wave 1 of 3");
 
   await ann.begin("Freeze", { Reason: "<b>sale</b>", For: "3d" });

@@ -2,6 +2,7 @@
  * Checks what bolts say about versions (P2): the answers to a publish and its preview, and to status, history, diff and
  * export.
  */
+import { tokenPatternOf } from "../../../src/core/pattern/ephemeral.ts";
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import { Malformed } from "../../../src/core/kernel/bytes.ts";
 import { decodePolicy } from "../../../src/core/policy/codec.ts";
@@ -196,11 +197,12 @@ export class Answers implements Judge {
   }
 
   /** Packages, links and jobs are judged exactly. A file, folder or account may be kept by what needs it. */
-  #whyWrongLeaving(sent: SentRequest, { leaving }: Published, old: Policy, content: Policy): string | null {
+  #whyWrongLeaving(sent: SentRequest, { leaving, rollback }: Published, old: Policy, content: Policy): string | null {
     const { envoys } = this.#scene.world;
     const isSteady = this.#settled.get(sent)?.wereAllServed === true && this.#areAllServed(sent.to);
     if (!isSteady) return null;
-    const dropped = droppedBetween(old, content, [...new Set(envoys.map(({ hostname }) => hostname))]);
+    const all = [...new Set(envoys.map(({ hostname }) => hostname))];
+    const dropped = droppedBetween(old, content, all);
     // During a rollout, machines that have kept the base may be left out, and those with the candidate may not.
     const sinceUs = sent.sentUs - runUs - this.#scene.scenario.bolts.checkin;
     const candidate = this.#publications.servedBefore.get(sent)?.version;
@@ -214,18 +216,26 @@ export class Answers implements Judge {
       .filter((one) => old.plan === undefined || isGiven(one))
       .map(({ hostname }) => hostname);
     const least = given.length === envoys.length ? dropped : droppedBetween(old, content, [...new Set(given)]);
-    const reverting = this.#revertingBy(sent, content);
+    // On the way back to the base, guards revert all of these but packages. An ephemeral machine may have no guard.
+    const back = rollback === undefined ? "no" : this.#goesBack(sent, content);
+    const unguarded = (hostnames: readonly string[]): ReadonlyMap<string, number> =>
+      droppedBetween(
+        old,
+        content,
+        [...new Set(hostnames)].filter((one) => tokenPatternOf(one) !== null),
+      );
+    const mostReversible = back === "surely" ? unguarded(all) : dropped;
+    const leastReversible = back === "no" ? least : unguarded(given);
     const { stays, jobs } = leaving ?? {};
     const listed = [...(stays?.resources ?? []), ...(jobs?.resources ?? [])];
     const isWhole = listed.length === (stays?.count ?? 0) + (jobs?.count ?? 0);
     if (stays?.resources.some(({ resource }) => resource.startsWith("cron ")) === true) return "says that a job stays";
     for (const id of new Set([...dropped.keys(), ...listed.map(({ resource }) => plainId(resource))])) {
       const machines = listed.reduce((sum, one) => sum + (plainId(one.resource) === id ? one.machines : 0), 0);
-      const isReverted = reverting !== "no" && /^(?:file|symlink|cron|service) /u.test(id);
-      if (isReverted && reverting === "surely" && machines > 0) return `says that ${id} stays, which guards revert`;
-      const truly = dropped.get(id) ?? 0;
+      const isPackage = id.startsWith("package ");
+      const truly = (isPackage ? dropped : mostReversible).get(id) ?? 0;
       const isWrong = /^(?:package|symlink|cron|service) /u.test(id)
-        ? machines > truly || (machines < (least.get(id) ?? 0) && isWhole && !isReverted)
+        ? machines > truly || (machines < ((isPackage ? least : leastReversible).get(id) ?? 0) && isWhole)
         : id.startsWith("file ") && machines > truly;
       if (isWrong) return `says that ${id} leaves ${machines} machines, where it leaves ${truly}`;
     }
@@ -233,11 +243,12 @@ export class Answers implements Judge {
   }
 
   /** Whether this content leads back to the base of a rollout. One that is running may finish before the answer is made. */
-  #revertingBy(sent: SentRequest, content: Policy): "no" | "perhaps" | "surely" {
+  #goesBack(sent: SentRequest, content: Policy): "no" | "perhaps" | "surely" {
     const { state, base = null, lacksBase } = this.#settled.get(sent)?.rollout ?? {};
     if (base === null || (state !== "running" && state !== "halted")) return "no";
     const bases = this.#publications.contentsNumbered(base);
-    const equal = bases.filter((one) => one !== undefined && changesBetween(one, content).length === 0);
+    const isEqual = (one: Policy): boolean => changesBetween(one, content).every((what) => what.includes(" plan "));
+    const equal = bases.filter((one) => one !== undefined && isEqual(one));
     if (state === "halted" && lacksBase !== true && equal.length === bases.length) return "surely";
     return equal.length > 0 || bases.includes(undefined) ? "perhaps" : "no";
   }

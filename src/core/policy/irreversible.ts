@@ -84,7 +84,7 @@ function* movesOf(
 }
 
 const textOf = memoized((resource: Resource) => JSON.stringify(resource));
-export const isIrreversible = ({ kind }: Resource): boolean => irreversibleKinds.has(kind);
+const isIrreversible = ({ kind }: Resource): boolean => irreversibleKinds.has(kind);
 
 function selectedAnew(before: Policy, old: PolicyLine, after: Policy, line: PolicyLine): Resource[] {
   return line.crates.flatMap((name) => {

@@ -11,7 +11,7 @@ import { escapeUnsafe } from "../kernel/text.ts";
 import { atOnce, memoizedInSlices, sliceEnds, type Sliced } from "../kernel/slices.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import { grantId, grantsKeptBy, grantsOf, isOfSystem, keepersOfGrant, leaveCommand, type Grant } from "./grants.ts";
-import { isIrreversible } from "./irreversible.ts";
+import { irreversibleKinds } from "./irreversible.ts";
 import { contentFor, cratesByName, fillResource, LivePolicy } from "./live.ts";
 import { isAbsent } from "./merge.ts";
 import type { Crate, Policy, PolicyLine, Variables } from "./policy.ts";
@@ -116,37 +116,38 @@ export function leavingOf(before: LivePolicy, after: Policy, machines: ReadonlyM
   return atOnce(leavingInSlices(before, after, machines));
 }
 
-/** With `isReverted`, the machines' guards take `before` back, so only what they cannot undo is left. */
+/** On a machine that `reverts`, the guard takes `before` back, so only what has no undo is left. */
 export function* leavingInSlices(
   before: LivePolicy,
   after: Policy,
   machines: ReadonlyMap<Hostname, boolean>,
-  isReverted = false,
+  reverts: (hostname: Hostname) => boolean = () => false,
 ): Sliced<Leaving> {
-  const lastingIn = (resources: readonly Resource[]): readonly Thing[] =>
-    thingsOf(isReverted ? resources.filter(isIrreversible) : resources);
   const old = cratesByName(before.policy.crates);
   const next = cratesByName(after.crates);
   const stays = new Tally();
   const jobs = new Tally();
-  for (const moves of yield* movesByCrates(before, new LivePolicy(after, 0, ""), machines)) {
+  for (const moves of yield* movesByCrates(before, new LivePolicy(after, 0, ""), machines, reverts)) {
     const had = partsOf(old, moves[0]?.from);
     const gets = partsOf(next, moves[0]?.to);
     yield;
     const kept = keptBy(gets.fixed);
-    const gone = [...distinct(lastingIn(had.fixed).filter((one) => leaves(one, kept)))];
+    const gone = [...distinct(thingsOf(had.fixed).filter((one) => leaves(one, kept)))];
     const keepers = new Set(gone.flatMap(([, one]) => keepersOf(one)));
     // A resource of the new policy may, with a line's variables filled in, still manage something in `gone`. That is
     // rare, so `gone` is filtered once for all lines that keep the same things, and the result is shared.
     const shares = new Map<string, Share>();
-    for (const { from, to, count, removesJobs } of moves) {
+    for (const { from, to, count, removesJobs, isReverted } of moves) {
       yield;
       const alsoKept = keptBy(gets.filledFor(to));
-      const filled = lastingIn(had.filledFor(from)).filter((one) => leaves(one, kept) && leaves(one, alsoKept));
+      const filled = thingsOf(had.filledFor(from)).filter((one) => leaves(one, kept) && leaves(one, alsoKept));
       const own = withoutCovered([...distinct(filled)]);
       for (const tally of [stays, jobs]) {
-        const belongs = ([, { kind }]: Left): boolean => (removesJobs && kind === "cron") === (tally === jobs);
-        const key = JSON.stringify([tally === jobs, removesJobs, [...alsoKept].filter((name) => keepers.has(name))]);
+        const belongs = ([, { kind }]: Left): boolean =>
+          (removesJobs && kind === "cron") === (tally === jobs) &&
+          (!isReverted || kind === "grant" || irreversibleKinds.has(kind));
+        const keeping = [...alsoKept].filter((name) => keepers.has(name));
+        const key = JSON.stringify([tally === jobs, removesJobs, isReverted, keeping]);
         const share = shares.get(key) ?? {
           tally,
           left: new Map(withoutCovered(gone.filter((one) => belongs(one) && leaves(one[1], alsoKept)))),
@@ -192,6 +193,7 @@ interface Move {
   readonly from: PolicyLine;
   readonly to: PolicyLine | undefined;
   readonly removesJobs: boolean;
+  readonly isReverted: boolean;
   count: number;
 }
 
@@ -200,6 +202,7 @@ function* movesByCrates(
   before: LivePolicy,
   after: LivePolicy,
   machines: ReadonlyMap<Hostname, boolean>,
+  reverts: (hostname: Hostname) => boolean,
 ): Sliced<Move[][]> {
   const isEnd = sliceEnds();
   const kept = yield* keptCrates(before.policy, after.policy);
@@ -210,8 +213,9 @@ function* movesByCrates(
     const from = before.lineFor(hostname);
     if (from === undefined) continue;
     const to = after.lineFor(hostname);
-    const key = `${from.match} ${to?.match ?? ""} ${removesJobs}`;
-    const move = moves.get(key) ?? { from, to, removesJobs, count: 0 };
+    const isReverted = reverts(hostname);
+    const key = `${from.match} ${to?.match ?? ""} ${removesJobs} ${isReverted}`;
+    const move = moves.get(key) ?? { from, to, removesJobs, isReverted, count: 0 };
     if (move.count++ > 0) continue;
     moves.set(key, move);
     if (keepsAll(from, to, kept)) continue;

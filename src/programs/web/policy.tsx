@@ -26,7 +26,7 @@ import { Action } from "./orders/action.tsx";
 import type { OrderDefinition } from "./orders/use-order.ts";
 import { AllPauses, freeze, KeptBack } from "./pauses.tsx";
 import { Rollout } from "./rollout.tsx";
-import { Withdrawn, ChangeTable, VersionChanges } from "./version-changes.tsx";
+import { Withdrawn, ChangeTable, VersionChanges, LeftOnMachines } from "./version-changes.tsx";
 import { view } from "./view.ts";
 import { When } from "./when.tsx";
 import type { RolloutJson } from "../../adapters/status/rollout-json.ts";
@@ -268,7 +268,6 @@ function rollBack(chosen: Version, known: Versions): OrderDefinition<"config-rol
 }
 
 function RollbackPreview({ of }: { of: VerbAnswer<"config-rollback"> }): JSX.Element {
-  const stays = of.leaving?.stays.resources ?? [];
   const behind = of.behind?.machines ?? [];
   const warning = setbackWarning(of);
   return (
@@ -299,9 +298,7 @@ function RollbackPreview({ of }: { of: VerbAnswer<"config-rollback"> }): JSX.Ele
             />
           </details>
         ))}
-      {stays.length > 0 && (
-        <p>No longer managed, and left on machines: {stays.map((one) => one.resource).join(", ")}.</p>
-      )}
+      <LeftOnMachines by={of} />
       {of.unmatched !== undefined && <p class="state warn">{unmatchedText(of.unmatched)}</p>}
       {of.unable?.map(unableText).map((text) => (
         <p key={text} class="state warn">

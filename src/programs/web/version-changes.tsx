@@ -105,3 +105,10 @@ export function Withdrawn({ by }: { by: VerbAnswer<"config-rollback"> }): JSX.El
     </>
   );
 }
+
+/** The resources that a publish drops from the policy, and that stay on the machines. */
+export function LeftOnMachines({ by }: { by: VerbAnswer<"config-rollback"> }): JSX.Element | null {
+  const stays = by.leaving?.stays.resources ?? [];
+  if (stays.length === 0) return null;
+  return <p>No longer managed, and left on machines: {stays.map((one) => one.resource).join(", ")}.</p>;
+}

@@ -7,6 +7,7 @@
  * the bolt as uncounted. Each machine is listed with whether its agent removes dropped cron jobs by itself, which
  * agents do from the software level `composedLevel` on.
  */
+import { tokenPatternOf } from "../../pattern/ephemeral.ts";
 import type { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { append, firstTexts } from "../../kernel/collections.ts";
 import { eachInSlices, type Sliced } from "../../kernel/slices.ts";
@@ -134,17 +135,20 @@ export function* machinesOf(fleets: Fleets): Sliced<Counted> {
 export function* leavingReport(
   { fleets, hostnames, uncounted }: Counted,
   next: Policy,
+  isRollback: boolean,
 ): Sliced<{ readonly leaving?: LeavingReport }> {
   const { census, oldAgents, policy: live, rollout } = fleets;
   if (live === null) return {};
-  // Going back to the base of a rollout takes nothing from the machines that have kept it. The others revert.
+  // Going back to the base of a rollout takes nothing from the machines that have kept it.
   const base = rollout?.base?.policy;
   const isBack = base !== undefined && (yield* allChangesInSlices(base, next)).length === 0;
   const keepsBase = isBack ? yield* keepingBase(fleets) : () => false;
   const machines = new Map<Hostname, boolean>();
   yield* eachInSlices(hostnames, (one) => keepsBase(one) || machines.set(one, census?.machines.get(one) ?? true));
   for (const [hostname, level] of oldAgents) if (!keepsBase(hostname)) machines.set(hostname, level >= composedLevel);
-  const { stays, jobs } = yield* leavingInSlices(live, next, machines, isBack);
+  // A rollback makes the guards of the others revert. An ephemeral machine has none if it has booted on the candidate.
+  const reverts = (hostname: Hostname): boolean => isBack && isRollback && tokenPatternOf(hostname) === null;
+  const { stays, jobs } = yield* leavingInSlices(live, next, machines, reverts);
   return stays.count + jobs.count + uncounted.length === 0 ? {} : { leaving: { stays, jobs, uncounted } };
 }
 

@@ -5,7 +5,7 @@ import { haltText, retryTexts } from "../../../adapters/status/rollout-text.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { commandFor, optionText } from "../command.ts";
 import { KeptBack } from "../pauses.tsx";
-import { ChangeTable, Withdrawn } from "../version-changes.tsx";
+import { ChangeTable, Withdrawn, LeftOnMachines } from "../version-changes.tsx";
 import { Action } from "./action.tsx";
 import type { OrderDefinition } from "./use-order.ts";
 
@@ -92,6 +92,7 @@ function abort({ version, base, lacksBase }: RolloutJson): OrderDefinition<"roll
         <Withdrawn by={answer} />
         <KeptBack by={answer.pauses} />
         <ChangeTable changes={answer.changes} more={answer.more} />
+        <LeftOnMachines by={answer} />
       </>
     ),
     done: (answer) => `Published as version ${answer.version}. Correct stacks/ before the next publish.`,

@@ -1,5 +1,7 @@
 /** On how many machines of the spanner something leaves the policy. */
 import { expect, test } from "vitest";
+import { policySaying } from "../../../../../sim/scenario/publish.ts";
+import type { Policy } from "../../../../../src/core/policy/policy.ts";
 import { encodePolicy } from "../../../../../src/core/policy/codec.ts";
 import type { Resource } from "../../../../../src/core/policy/resource.ts";
 import { a } from "../../../../support/apply-catalog.ts";
@@ -33,15 +35,18 @@ test("machines of other bolts count at once, a silent bolt is named, and old age
   for (const dryRun of [true, false]) expect(publish([], dryRun)).toMatchObject({ dryRun, leaving });
 });
 
-test("an abort names only what the canary's guard cannot revert", () => {
+test("an abort names only what the canary's guard cannot revert, and a publish of the base names everything", () => {
   const fleet = new RolloutHarness({ west: ["a", "b"] });
+  const west = fleet.bolt("west");
+  const publish = (policy: Policy, dryRun: boolean): unknown =>
+    west.execute({ type: "config-publish", policy: encodePolicy(policy), comment: "", dryRun });
   const crates = [{ name: "one", variables: [], resources: [a("file"), a("cron"), a("package")] }];
-  const lines = [{ match: "*", crates: ["one"], variables: [] }];
-  const policy = encodePolicy({ lines, crates, sources: [], plan: planOf("a") });
-  fleet.bolt("west").execute({ type: "config-publish", policy, comment: "", dryRun: false });
+  publish({ lines: [{ match: "*", crates: ["one"], variables: [] }], crates, sources: [], plan: planOf("a") }, false);
   fleet.pass(1);
-  const stays = { resources: [{ resource: "package package", machines: 1 }] };
-  expect(fleet.bolt("west").execute({ type: "rollout-abort", comment: "", dryRun: false })).toMatchObject({
-    leaving: { stays, jobs: { count: 0 } },
+  expect(publish(policySaying("old"), true)).toMatchObject({
+    leaving: { stays: { count: 2, machines: 1 }, jobs: { count: 1 } },
+  });
+  expect(west.execute({ type: "rollout-abort", comment: "", dryRun: false })).toMatchObject({
+    leaving: { stays: { resources: [{ resource: "package package", machines: 1 }] }, jobs: { count: 0 } },
   });
 });
