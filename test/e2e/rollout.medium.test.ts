@@ -74,7 +74,9 @@ test("a bad version halts at its canary and is aborted, and a fix reaches all", 
   const web2 = required(agents[1], "no agent");
   const motdOf = ({ root }: TrialAgent): string => readFileSync(join(root, "motd"), "utf8");
   const edit = ({ root }: TrialAgent): void => writeFileSync(join(root, "motd"), "edited");
-  expect(await cli("config freeze --pattern web1.* --reason sale\u001b[2J", "west")).toMatch(/^0 .*2 machines/su);
+  expect(await cli("config freeze --pattern web1.* --reason sale\u001b[2J", "west")).toMatch(
+    /^0 (?=.*id: +(\w+).*run vigocli config unfreeze \1).*2 machines/su,
+  );
   expect(await cli("envoys hold web2 --for 2h --reason disks", "west")).toMatch(/^0 .*is held/su);
   for (const agent of [web1, web2]) edit(agent);
   expect(await publish("later", "--now")).toMatch(/frozen: +web1\.\*, by local.*sale\\u001b.*held: +web2/su);

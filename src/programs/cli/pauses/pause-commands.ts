@@ -48,7 +48,8 @@ export function addFreezeCommands(config: Command, host: CliHost): void {
     const { pattern, reason, dryRun } = options;
     const ordered = await session.ask("config-freeze", { pattern, reason, for: options.for ?? null, dryRun });
     const machines = machinesText({ machines: pattern });
-    show(session, ordered, "frozen", `freeze ${machines}`, `Frozen: ${machines}. To undo, run vigocli config unfreeze`);
+    const undo = ["vigocli config unfreeze", ...ordered.pauses.map(({ id }) => id)].join(" ");
+    show(session, ordered, "frozen", `freeze ${machines}`, `Frozen: ${machines}. To undo, run ${undo}`);
     await noteIfNoneMatches(session, pattern);
     throwIfUnheard(ordered, unheardConsequences.freeze);
   });
