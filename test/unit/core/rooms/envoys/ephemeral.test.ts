@@ -12,7 +12,7 @@ import { ofMs } from "../../../../../src/core/kernel/time.ts";
 import { ephemeralName, taggedPattern } from "../../../../../src/core/pattern/ephemeral.ts";
 import { linesForToken } from "../../../../../src/core/policy/token-lines.ts";
 import type { BoltConfig } from "../../../../../src/core/rooms/context.ts";
-import { signReceipt } from "../../../../../src/core/wire/statements.ts";
+import { signAdoptionRequest, signReceipt } from "../../../../../src/core/wire/statements.ts";
 import { checkIn, checkInOf } from "../../../../support/harness-agents.ts";
 import type { HarnessBolt } from "../../../../support/harness-bolt.ts";
 import { settled } from "../../../../support/harness-gossip.ts";
@@ -64,6 +64,16 @@ function machineOf(key: string, token: SignedEnrollmentToken) {
       return said(
         bolt.askAsAgent(envoy, checkInOf(bolt, key, { hostname, held: placement, assignment, receipt, ...over })),
       );
+    },
+    /** Asks this bolt to adopt it, and takes the placement that it gets. */
+    moveTo(bolt: HarnessBolt): void {
+      const { genesis, hostname, placement } = required(assignment, "not enrolled").message;
+      const signer = signerOf(keyOf(key));
+      const receipt = signReceipt({ genesis, envoy, hostname, placement }, signer);
+      const adoptionRequest = signAdoptionRequest({ genesis, envoy, hostname, placement, adopter: bolt.id }, signer);
+      const shown = { hostname, held: placement, assignment, receipt, adoptionRequest };
+      const reply = bolt.askAsAgent(envoy, checkInOf(bolt, key, shown));
+      assignment = required(reply.type === "placed" ? reply.assignment : null, said(reply));
     },
   };
 }
@@ -240,6 +250,28 @@ test("a removed machine keeps its tombstone, and its token does not let it in ag
   expect(recordsAt(first)).toBe(1);
   expect(machine.checkIn(first)).toBe("ENVOY_REMOVED");
   expect(said(machine.enroll(first))).toBe("ENVOY_REMOVED");
+});
+
+test("a bolt that is back from the dead learns of an adopted machine that has signed off since", () => {
+  const { harness, first, second, token } = site({ forgetAfterUs: ofMs(3_600_000) });
+  const machine = served(first, "a", token);
+  harness.run(4_000);
+  first.crash();
+  harness.run(5_000);
+  second.execute({ type: "takeover", bolt: first.id, dryRun: false });
+  machine.moveTo(second);
+  expect(machine.checkIn(second)).toBe("same");
+  expect(machine.checkIn(second, { isLeaving: true })).toBe("left");
+  harness.run(5_000);
+  first.restart();
+  // The stream is up, and its question comes late.
+  harness.cut(first, second);
+  harness.link();
+  harness.run(3_000);
+  expect(recordsAt(second)).toBe(1);
+  harness.cuts.clear();
+  harness.run(20_000);
+  expect([first.machine.counters().envoys, recordsAt(second)]).toEqual([0, 0]);
 });
 
 test("the machines of a dead bolt give up their seats, and a restart does not bring them back", () => {
