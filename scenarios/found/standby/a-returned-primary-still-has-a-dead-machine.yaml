@@ -1,7 +1,8 @@
 name: a returned primary still has a dead machine
 about: >
   An ephemeral machine signs off at its first contact with the standby, which so gets no receipt to show. The primary
-  returns with its record and gets the group back, so the token's count is exceeded until that record is forgotten.
+  returns with its record and gets the group back, which exceeds the token's count. That record gives way all the same.
+catches: ended-machines-keep-a-group-overfull
 seed: 83
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b2: {tier1: 12s, standalone: true}, b1: {standalone: true, peers: {standby: b2, sync: none}}}}
 settle: 4m

@@ -61,7 +61,7 @@ export const ordinary = {
       "both. An ephemeral machine that ends meanwhile counts twice until `envoys.forget_after` has passed.",
     shownBy: [],
     whyNotShown: "The bolt cannot know yet, and it passes when it does.",
-    oracles: ["I8", "O2", "P2", "P6"],
+    oracles: ["I8", "P2", "P6"],
   },
   "push-lost": {
     title: "a stored push can be lost, as in a failover",

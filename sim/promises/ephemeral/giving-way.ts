@@ -15,17 +15,27 @@ import { isTakenBack } from "../../invariants/leaks.ts";
 
 /** In check-in intervals: no bolt calls a connected machine offline before the first, and every bolt by the second. */
 const offline = { from: 2, by: 8 } as const;
+/** The longest time in which another bolt passes a refusal on. */
+const passOnUs = 5_000_000;
 
 export class GivingWay implements Judge {
   readonly #scene: Scene;
+  /** When each server last forgot a machine in the step in which it refused a newcomer. */
+  readonly #inVainUs = new Map<SimProcess, number>();
 
   constructor(scene: Scene) {
     this.#scene = scene;
   }
 
-  /** Whether a machine that a server forgets in this step may be giving way. One that was taken back may do so in vain. */
-  isAsked(server: SimProcess, envoy: SimEnvoy, input: Input, effects: readonly Effect[]): boolean {
-    if (enrolls(effects) || (turnsAway(effects) && isTakenBack(server, envoy))) return true;
+  onInput(server: SimProcess, _input: Input, effects: readonly Effect[]): void {
+    const forgets = (effect: Effect): boolean =>
+      effect.type === "store" && effect.writes.some(({ type }) => type === "forget");
+    if (effects.some(forgets) && turnsAway(effects)) this.#inVainUs.set(server, this.#scene.world.loop.nowUs);
+  }
+
+  /** Whether a machine that a server forgets in this step may be giving way. One that it has not served may do so in vain. */
+  isAsked(server: SimProcess, envoy: SimEnvoy, input: Input, effects: readonly Effect[], startedUs: number): boolean {
+    if (enrolls(effects) || (turnsAway(effects) && !this.#hasServed(server, envoy, startedUs))) return true;
     return input.type === "request" && "peer" in input.request && input.request.peer.type === "free-seat";
   }
 
@@ -56,9 +66,18 @@ export class GivingWay implements Judge {
     const { count } = request.token.message;
     const [full, ...others] = world.processes.filter((one) => this.#groupAt(one, envoy).length > 0);
     if (full === undefined || others.length > 0 || this.#groupAt(full, envoy).length !== count) return;
+    // The disk already lacks the machine that has given way for this very refusal.
+    if (world.loop.nowUs - (this.#inVainUs.get(full) ?? -Infinity) < passOnUs) return;
     const [dead] = full.license()?.stage === "blocked" || by.isResuming ? [] : this.#deadAt(full, envoy);
     if (dead !== undefined)
       this.#scene.fail("P6", full, `keeps ${envoy.hostname} out for ${dead.envoy.hostname}, which is long dead`);
+  }
+
+  /** Whether the server has served the machine since that time, and has not handed it over since. */
+  #hasServed(server: SimProcess, envoy: SimEnvoy, sinceUs: number): boolean {
+    const last = this.#scene.machines.visitOf(envoy, server);
+    if (last === undefined || last.atUs < sinceUs || (last.reply !== "same" && last.reply !== "policy")) return false;
+    return server.disk.saved().envoys.some(({ record }) => record.envoy === envoy.id && record.state.type === "held");
   }
 
   /** The machines of the same token that take a place in its count at this server, by its disk. */

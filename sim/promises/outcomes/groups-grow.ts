@@ -31,13 +31,6 @@ export function groupsGrow(scene: Scene): Judge {
     );
     return servers.some((one) => !one.isServing() || one.status()?.rollout !== undefined);
   };
-  /** Whether it has ended on its way to another bolt, so that its former bolt got no receipt and still holds it. */
-  const isStillHeld = (envoy: SimEnvoy): boolean => {
-    const former = envoy.servedPlacement?.owner;
-    if (former === undefined || former === envoy.placement()?.owner) return false;
-    const records = world.byId(former)?.disk.saved().envoys ?? [];
-    return records.some(({ record }) => record.envoy === envoy.id && record.state.type === "held");
-  };
 
   return {
     onBoltReply: (envoy, by, request, reply) => {
@@ -53,14 +46,9 @@ export function groupsGrow(scene: Scene): Judge {
       const span = { fromUs: nowUs - withinUs, toUs: nowUs };
       const isAble = !(["server", "member", "move"] as const).some((scope) => world.calm.had(scope, span));
       if (!scene.judges("O2 a new machine waits for a place", isAble)) return;
-      const gone = others.filter((one) => !isLiving(one) && (isKnownGone(one) || !mayKeepItsPlace(one)));
-      const free = most - others.length + gone.length;
-      if (
-        scene.judges("O2 no dead machine keeps the place", free > 0, "dead-machine-keeps-place", [by, envoy]) &&
-        scene.judges("O2 no former bolt counts the place", free > gone.filter(isStillHeld).length, "counted-twice", [
-          by,
-        ])
-      )
+      const isFull =
+        others.filter((one) => isLiving(one) || (!isKnownGone(one) && mayKeepItsPlace(one))).length >= most;
+      if (scene.judges("O2 no dead machine keeps the place", !isFull, "dead-machine-keeps-place", [by, envoy]))
         scene.fail("O2", by, `keeps a new machine out of a group that has room; ${envoy.hostname}`);
     },
   };

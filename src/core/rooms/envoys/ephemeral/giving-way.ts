@@ -4,8 +4,9 @@
  * has been offline longest is forgotten early (EP-105).
  *
  * A forgotten machine is served if it comes back, whatever the counts say. A bound may be exceeded then, and nobody gives
- * way until it holds again. Otherwise machines that are switched off in turn would get any number past it. A record that
- * was taken back from a peer's copy may exceed a bound although no machine has come back, so that one gives way even then.
+ * way until it holds again. Otherwise machines that are switched off in turn would get any number past it. But an outage,
+ * a restore or a move can also exceed a bound, with records of machines that ended meanwhile. So a machine that this bolt
+ * has not served since its start gives way even then, one for each refusal.
  */
 import { entryOf } from "../../../fleet-model/agent-table.ts";
 import type { Chunk } from "../../../fleet-model/fleet-tree.ts";
@@ -17,7 +18,6 @@ import type { Refusal } from "../../../kernel/refusal.ts";
 import { tokenPatternOf } from "../../../pattern/ephemeral.ts";
 import type { CallId, World } from "../../context.ts";
 import { openMove } from "../moves/known-moves.ts";
-import { isRemembered } from "../records/ledger.ts";
 import { silentCadences } from "../records/presence.ts";
 import * as refusals from "../refusals.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
@@ -71,7 +71,7 @@ export function makePlace(
   const helps = (envoy: EnvoyId): boolean =>
     (noRoom === null || isOfToken(envoy)) && (noSeat === null || isSeated(envoy));
   if ((byToken(1) ?? byLicense(1)) !== null) {
-    giveWay(room, (envoy) => isRemembered(room.ledger.get(envoy)) && helps(envoy), null, ctx);
+    giveWay(room, (envoy) => !room.served.hasServed(envoy) && helps(envoy), null, ctx);
     return { refusal, others: [] };
   }
   if (giveWay(room, helps, null, ctx)) return null;

@@ -417,11 +417,27 @@ test("EP-105 none gives way just after a start or a takeover, or while the count
   harness.run(1_500);
   expect(enrolls("b")).toBe("VOUCHER_REFUSED");
   harness.run(1_500);
-  expect(enrolls("b")).toBe("enrolled");
+  served(first, "b", token);
   expect(a.checkIn(first)).toBe("same");
   harness.run(5_000);
   expect(enrolls("c")).toBe("VOUCHER_REFUSED");
   expect(recordsAt(first)).toBe(2);
+});
+
+test("EP-105 machines that were not served since a start give way beyond the count, one for each refusal", () => {
+  const { harness, first } = site(patient);
+  const token = tokenFor(first, "b0-{id}.db", 1);
+  const a = served(first, "a", token);
+  harness.run(8_000);
+  served(first, "b", token);
+  expect(a.checkIn(first)).toBe("same");
+  harness.run(100);
+  first.restart();
+  harness.link();
+  harness.run(8_000);
+  const newcomer = machineOf("c", token);
+  expect([recordsAt(first), said(newcomer.enroll(first)), recordsAt(first)]).toEqual([2, "VOUCHER_REFUSED", 1]);
+  expect(said(newcomer.enroll(first))).toBe("enrolled");
 });
 
 test("EP-105 a seat of the license is freed here or at another bolt, and the warning of vanished machines stays", () => {

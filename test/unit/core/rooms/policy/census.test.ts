@@ -35,7 +35,7 @@ test("machines of other bolts count at once, a silent bolt is named, and old age
   for (const dryRun of [true, false]) expect(publish([], dryRun)).toMatchObject({ dryRun, leaving });
 });
 
-test("an abort names only what the canary's guard cannot revert, and a publish of the base names everything", () => {
+test("an abort names only what the canary's guard cannot revert, and a plain publish does not count on the guard", () => {
   const fleet = new RolloutHarness({ west: ["a", "b"] });
   const west = fleet.bolt("west");
   const publish = (policy: Policy, dryRun: boolean): unknown =>
