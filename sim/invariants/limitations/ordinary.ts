@@ -60,7 +60,7 @@ export const ordinary = {
       "wrong bolt. Lists, checks, previews and `vigo_fleet_nodes` count it once, at any bolt that has heard from " +
       "both. An ephemeral machine that ends meanwhile counts twice until `envoys.forget_after` has passed.",
     shownBy: [],
-    whyNotShown: "The bolt cannot know yet, and it passes when it does.",
+    whyNotShown: "The bolt cannot know yet. It passes when the bolt hears of the machine, or forgets it.",
     oracles: ["I8", "P2", "P6"],
   },
   "push-lost": {
