@@ -33,9 +33,9 @@ export class GivingWay implements Judge {
     if (effects.some(forgets) && turnsAway(effects)) this.#inVainUs.set(server, this.#scene.world.loop.nowUs);
   }
 
-  /** Whether a machine that a server forgets in this step may be giving way. One that it has not served may do so in vain. */
-  isAsked(server: SimProcess, envoy: SimEnvoy, input: Input, effects: readonly Effect[], startedUs: number): boolean {
-    if (enrolls(effects) || (turnsAway(effects) && !this.#hasServed(server, envoy, startedUs))) return true;
+  /** Whether a machine that a server forgets in this step may be giving way. If several places lack, the newcomer is still refused. */
+  isAsked(input: Input, effects: readonly Effect[]): boolean {
+    if (enrolls(effects) || turnsAway(effects)) return true;
     return input.type === "request" && "peer" in input.request && input.request.peer.type === "free-seat";
   }
 
@@ -71,13 +71,6 @@ export class GivingWay implements Judge {
     const [dead] = full.license()?.stage === "blocked" || by.isResuming ? [] : this.#deadAt(full, envoy);
     if (dead !== undefined)
       this.#scene.fail("P6", full, `keeps ${envoy.hostname} out for ${dead.envoy.hostname}, which is long dead`);
-  }
-
-  /** Whether the server has served the machine since that time, and has not handed it over since. */
-  #hasServed(server: SimProcess, envoy: SimEnvoy, sinceUs: number): boolean {
-    const last = this.#scene.machines.visitOf(envoy, server);
-    if (last === undefined || last.atUs < sinceUs || (last.reply !== "same" && last.reply !== "policy")) return false;
-    return server.disk.saved().envoys.some(({ record }) => record.envoy === envoy.id && record.state.type === "held");
   }
 
   /** The machines of the same token that take a place in its count at this server, by its disk. */

@@ -1,12 +1,10 @@
 /**
  * Finds a newcomer its place in the count of its token and in the license. A cloud ends machines without a word, and their
- * replacements must not wait for `envoys.forget_after`. So where exactly one place is lacking, the ephemeral machine that
- * has been offline longest is forgotten early (EP-105).
+ * replacements must not wait for `envoys.forget_after`. So where a place is lacking, the ephemeral machine that has been
+ * offline longest is forgotten early (EP-105).
  *
- * A forgotten machine is served if it comes back, whatever the counts say. A bound may be exceeded then, and nobody gives
- * way until it holds again. Otherwise machines that are switched off in turn would get any number past it. But an outage,
- * a restore or a move can also exceed a bound, with records of machines that ended meanwhile. So a machine that this bolt
- * has not served since its start gives way even then, one for each refusal.
+ * A bound can be exceeded: a forgotten machine is served if it comes back, and after an outage a bolt has the records of
+ * ended machines beside those of their replacements. Then one machine gives way for each refusal, until the bound holds.
  */
 import { entryOf } from "../../../fleet-model/agent-table.ts";
 import type { Chunk } from "../../../fleet-model/fleet-tree.ts";
@@ -71,7 +69,8 @@ export function makePlace(
   const helps = (envoy: EnvoyId): boolean =>
     (noRoom === null || isOfToken(envoy)) && (noSeat === null || isSeated(envoy));
   if ((byToken(1) ?? byLicense(1)) !== null) {
-    giveWay(room, (envoy) => !room.served.hasServed(envoy) && helps(envoy), null, ctx);
+    const { size } = room.ephemeral.offline;
+    if ((byToken(size) ?? byLicense(size)) === null) giveWay(room, helps, null, ctx);
     return { refusal, others: [] };
   }
   if (giveWay(room, helps, null, ctx)) return null;

@@ -402,7 +402,7 @@ test("EP-105 one offline machine gives way to each newcomer of its token, the lo
   expect(said(machineOf("e", token).enroll(first))).toBe("VOUCHER_REFUSED");
 });
 
-test("EP-105 none gives way just after a start or a takeover, or while the count is exceeded", () => {
+test("EP-105 none gives way just after a start or a takeover", () => {
   const { harness, first, second } = site(patient);
   const token = tokenFor(first, "b0-{id}.db", 1);
   const a = served(first, "a", token);
@@ -417,26 +417,24 @@ test("EP-105 none gives way just after a start or a takeover, or while the count
   harness.run(1_500);
   expect(enrolls("b")).toBe("VOUCHER_REFUSED");
   harness.run(1_500);
-  served(first, "b", token);
+  expect(enrolls("b")).toBe("enrolled");
   expect(a.checkIn(first)).toBe("same");
-  harness.run(5_000);
-  expect(enrolls("c")).toBe("VOUCHER_REFUSED");
-  expect(recordsAt(first)).toBe(2);
 });
 
-test("EP-105 machines that were not served since a start give way beyond the count, one for each refusal", () => {
+test("EP-105 beyond the count, one machine gives way for each refusal, and none if that cannot make room", () => {
   const { harness, first } = site(patient);
   const token = tokenFor(first, "b0-{id}.db", 1);
   const a = served(first, "a", token);
   harness.run(8_000);
   served(first, "b", token);
-  expect(a.checkIn(first)).toBe("same");
-  harness.run(100);
-  first.restart();
-  harness.link();
-  harness.run(8_000);
+  for (let second = 0; second < 8; second++) {
+    expect(a.checkIn(first)).toBe("same");
+    harness.run(1_000);
+  }
   const newcomer = machineOf("c", token);
-  expect([recordsAt(first), said(newcomer.enroll(first)), recordsAt(first)]).toEqual([2, "VOUCHER_REFUSED", 1]);
+  expect([said(newcomer.enroll(first)), recordsAt(first)]).toEqual(["VOUCHER_REFUSED", 2]);
+  harness.run(8_000);
+  expect([said(newcomer.enroll(first)), recordsAt(first)]).toEqual(["VOUCHER_REFUSED", 1]);
   expect(said(newcomer.enroll(first))).toBe("enrolled");
 });
 
