@@ -1,4 +1,5 @@
 /** Agents on the gRPC port over real TLS: who they are, their turns, what is refused, and pushes. */
+import { connect as connectHttp2 } from "node:http2";
 import { connect as connectTcp } from "node:net";
 import { once } from "node:events";
 import { connect as connectTls } from "node:tls";
@@ -240,14 +241,24 @@ test("T45 who asks and does not read what it is told makes nothing grow", async 
   const other = await port.lineOf(new TestAgent(16));
   const large = new Uint8Array(1_000_000);
   port.respondWith(({ envoy, answer }) => answer(envoy === greedy.id ? large : same(), "same"));
-  const { client } = clientOf(port, greedy.tls);
-  const stream = client.makeBidiStreamRequest<Buffer, Buffer>(agentPath("Stream"), raw, raw);
-  stream.on("error", () => undefined);
+  // A gRPC client would take the replies into its own memory, although nobody reads them.
+  const session = connectHttp2(`https://127.0.0.1:${port.port.port}`, { ...greedy.tls, rejectUnauthorized: false });
+  onTestFinished(() => session.destroy());
+  const headers = {
+    ":method": "POST",
+    ":path": agentPath("Stream"),
+    "content-type": "application/grpc",
+    te: "trailers",
+  };
+  const stream = session.request(headers);
+  for (const emitter of [session, stream]) emitter.on("error", () => undefined);
   const asked = (): number => port.requests.filter(({ envoy }) => envoy === greedy.id).length;
-  for (let at = 0; at < 4; at++) stream.write(Buffer.from(checkIn()));
+  const message = Buffer.concat([Buffer.alloc(5), checkIn()]);
+  message.writeUInt32BE(message.length - 5, 1);
+  for (let at = 0; at < 4; at++) stream.write(message);
   while (asked() === 0) await new Promise((resolve) => setTimeout(resolve, 5));
   for (let at = 0; at < 20; at++) expect(await other.ask(checkIn(), waitTimeoutMs)).toMatchObject({ ok: true });
-  expect(asked()).toBeLessThan(4);
+  expect(asked()).toBe(1);
   stream.resume();
   while (asked() < 4) await new Promise((resolve) => setTimeout(resolve, 5));
 });
