@@ -58,7 +58,7 @@ export const ordinary = {
       "after a removal or a restore, and beside a second copy of a server. Meanwhile the machine counts there in " +
       "the heartbeat, in `vigo_nodes`, in the uses of its token and against the license, and a push may go to the " +
       "wrong bolt. Lists, checks, previews and `vigo_fleet_nodes` count it once, at any bolt that has heard from " +
-      "both. An ephemeral machine that ends meanwhile counts twice until `envoys.forget_after` has passed.",
+      "both. An ephemeral machine that ends meanwhile counts twice until it is evicted or forgotten.",
     shownBy: [],
     whyNotShown: "The bolt cannot know yet. It passes when the bolt hears of the machine, or forgets it.",
     oracles: ["I8", "P2", "P6"],

@@ -4,7 +4,8 @@
  * offline longest is forgotten early (EP-105).
  *
  * A bound can be exceeded: a forgotten machine is served if it comes back, and after an outage a bolt has the records of
- * ended machines beside those of their replacements. Then one machine gives way for each refusal, until the bound holds.
+ * ended machines beside those of their replacements. Then one machine gives way for each refusal, provided that this bolt
+ * has enough offline ones to make room.
  */
 import { entryOf } from "../../../fleet-model/agent-table.ts";
 import type { Chunk } from "../../../fleet-model/fleet-tree.ts";
@@ -69,8 +70,9 @@ export function makePlace(
   const helps = (envoy: EnvoyId): boolean =>
     (noRoom === null || isOfToken(envoy)) && (noSeat === null || isSeated(envoy));
   if ((byToken(1) ?? byLicense(1)) !== null) {
-    const { size } = room.ephemeral.offline;
-    if ((byToken(size) ?? byLicense(size)) === null) giveWay(room, helps, null, ctx);
+    const spare = [...room.ephemeral.offline].filter((envoy) => mayGiveWay(room, envoy, world));
+    const left = byToken(spare.filter(isOfToken).length) ?? byLicense(spare.filter(isSeated).length);
+    if (left === null) giveWay(room, helps, null, ctx);
     return { refusal, others: [] };
   }
   if (giveWay(room, helps, null, ctx)) return null;
@@ -100,13 +102,17 @@ function giveWay(
   if (!canForget(world) || !isSettled(room, world)) return false;
   // The sweep that has found these has also counted them for the warning that many have vanished.
   for (const envoy of room.ephemeral.offline) {
-    if (!isOfflineEphemeral(room, envoy, world) || hasSignedOff(room, envoy) || !helps(envoy)) continue;
-    if (mayBeWatchedElsewhere(room, envoy, world) || isKept(room, envoy, world)) continue;
+    if (!helps(envoy) || !mayGiveWay(room, envoy, world)) continue;
     cover("an offline ephemeral machine gave way to a newcomer");
     forget(room, [envoy], ctx, { call });
     return true;
   }
   return false;
+}
+
+function mayGiveWay(room: EnvoysRoom, envoy: EnvoyId, world: World): boolean {
+  if (!isOfflineEphemeral(room, envoy, world) || hasSignedOff(room, envoy)) return false;
+  return !mayBeWatchedElsewhere(room, envoy, world) && !isKept(room, envoy, world);
 }
 
 /** Just after a start or a takeover, living machines look offline, because they have yet to find their bolt. */

@@ -422,8 +422,9 @@ test("EP-105 none gives way just after a start or a takeover", () => {
 });
 
 test("EP-105 beyond the count, one machine gives way for each refusal, and none if that cannot make room", () => {
-  const { harness, first } = site(patient);
+  const { harness, first, token: other } = site(patient);
   const token = tokenFor(first, "b0-{id}.db", 1);
+  served(first, "stranger", other);
   const a = served(first, "a", token);
   harness.run(8_000);
   served(first, "b", token);
@@ -432,10 +433,25 @@ test("EP-105 beyond the count, one machine gives way for each refusal, and none 
     harness.run(1_000);
   }
   const newcomer = machineOf("c", token);
-  expect([said(newcomer.enroll(first)), recordsAt(first)]).toEqual(["VOUCHER_REFUSED", 2]);
+  expect([said(newcomer.enroll(first)), recordsAt(first)]).toEqual(["VOUCHER_REFUSED", 3]);
   harness.run(8_000);
-  expect([said(newcomer.enroll(first)), recordsAt(first)]).toEqual(["VOUCHER_REFUSED", 1]);
+  expect([said(newcomer.enroll(first)), recordsAt(first)]).toEqual(["VOUCHER_REFUSED", 2]);
   expect(said(newcomer.enroll(first))).toBe("enrolled");
+});
+
+test("EP-105 beyond the license too, one machine gives way for each refusal", () => {
+  const { harness, first, token } = site(patient);
+  const { nodes } = first.machine.license();
+  const evicted = served(first, "evicted", token);
+  harness.run(1_000);
+  for (let n = 1; n < nodes; n++) served(first, `m${n}`, token);
+  harness.run(8_000);
+  const other = tokenFor(first, "b0-{id}.db");
+  served(first, "replacement", other);
+  expect([evicted.checkIn(first), recordsAt(first)]).toEqual(["same", nodes + 1]);
+  const newcomer = machineOf("newcomer", other);
+  expect([said(newcomer.enroll(first)), recordsAt(first)]).toEqual(["LICENSE_LIMIT", nodes]);
+  expect([said(newcomer.enroll(first)), recordsAt(first)]).toEqual(["enrolled", nodes]);
 });
 
 test("EP-105 a seat of the license is freed here or at another bolt, and the warning of vanished machines stays", () => {
