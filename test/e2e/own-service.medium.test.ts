@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { expectAnswer } from "../../src/programs/trial/trial.ts";
+import { scriptArguments } from "../support/joined-code.ts";
 import { cli, programs } from "../support/run-program.ts";
 import { SystemdMachine, canRunSystemd } from "../support/systemd-machine.ts";
 import { tempFolder } from "../support/temp-folder.ts";
@@ -57,4 +58,36 @@ test.skipIf(!canRunSystemd)("a run that has its agent restarted ends first, is t
 
   const { runs } = expectAnswer(await server("east").ask("runs", { envoy: agent.hostname }), "runs");
   expect(runs.filter(({ counts }) => counts.changed === 3)).toHaveLength(2);
+});
+
+test.skipIf(!canRunSystemd)("a restart stays owed if systemctl fails, unless the agent is being stopped", async () => {
+  const machine = await SystemdMachine.start();
+  const told = join(tempFolder(), "told");
+  const urlOf = (path: string): string => JSON.stringify(new URL(path, import.meta.url).href);
+  const program = `const { a, applyIn, refreshesInMemory } = await import(${urlOf("../support/apply-catalog.ts")});
+    const { createProgramRunner } = await import(${urlOf("../../src/programs/agent/resources/commands/program.ts")});
+    for (const isStopped of [false, true]) {
+      const shutdown = new AbortController();
+      const run = async (words, how) => {
+        if (!words.includes("--no-block")) return createProgramRunner(null)(words, how);
+        if (isStopped) shutdown.abort();
+        return { type: "signal", signal: "SIGTERM", output: "" };
+      };
+      const refreshes = refreshesInMemory(["service keeper"]);
+      const steps = [];
+      const options = { run, refreshes, shutdown: shutdown.signal, defer: (step) => steps.push(step) };
+      await applyIn(null, [a("service", { name: "keeper" })], options);
+      console.log(await steps[0]().then(() => "done", () => "failed"), JSON.stringify(refreshes.ids()));
+    }`;
+  const unit = ["Type=oneshot", "DefaultDependencies=no", `StandardOutput=file:${told}`].flatMap((one) => ["-p", one]);
+  machine.ask(
+    "systemd-run",
+    "--quiet",
+    "--same-dir",
+    "--unit=keeper",
+    ...unit,
+    process.execPath,
+    ...scriptArguments(program),
+  );
+  expect(readFileSync(told, "utf8")).toBe('failed ["service keeper"]\ndone []\n');
 });

@@ -487,6 +487,8 @@ class ApplyRun {
     try {
       await deferred();
     } catch (caught) {
+      // Systemd may stop the agent before `systemctl` has answered. Its next start is then the restart that was owed.
+      if (this.#options.shutdown?.aborted === true) return;
       if (wasPending) this.#refreshes.add([id]);
       throw caught;
     }
