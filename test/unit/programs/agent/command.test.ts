@@ -138,3 +138,15 @@ test("commands have the home of their user also where nobody has told the agent,
   const command = a("command", { run: `test "$HOME" = "${userInfo().homedir}"` });
   expect(await resultsIn(null, [command])).toEqual(["changed"]);
 });
+
+test("a program that has exited keeps its exit code if the run is canceled while its output is still open", async () => {
+  const folder = tempFolder();
+  const holder = `while kill -0 $0 2>/dev/null; do sleep 0.01; done; touch gone; timeout 20 sh -c "until [ -e end ]; do sleep 0.01; done"`;
+  const cancel = new AbortController();
+  const script = `cd ${folder}; setsid sh -c '${holder}' $$ & exit 0`;
+  const result = createProgramRunner(cancel.signal)(["sh", "-c", script], { timeoutS: 60, isChange: true });
+  await vi.waitUntil(() => existsSync(join(folder, "gone")), { timeout: 20_000 });
+  cancel.abort();
+  writeFileSync(join(folder, "end"), "");
+  expect(await result).toMatchObject({ type: "exit", code: 0 });
+});

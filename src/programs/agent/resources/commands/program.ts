@@ -169,6 +169,9 @@ function watch(
   child.once("error", (error) => settle({ type: "not-started", why: systemCode(error) ?? error.message }));
   child.once("exit", (code, signal) => {
     if (isSettled) return;
+    // Its result stands, even if the time is up or the run is canceled while the rest of its output arrives.
+    clearTimeout(timeoutTimer);
+    cancel?.removeEventListener("abort", onCancel);
     const report = (): void => {
       clearTimeout(outputTimer);
       const written = programOutput.written();
