@@ -1,7 +1,8 @@
 /** A policy that has the agent's own service restarted, under a real systemd. */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { leavingFileName } from "../../src/programs/agent/state-dir.ts";
 import { expectAnswer } from "../../src/programs/trial/trial.ts";
 import { scriptArguments } from "../support/joined-code.ts";
 import { cli, programs } from "../support/run-program.ts";
@@ -58,6 +59,28 @@ test.skipIf(!canRunSystemd)("a run that has its agent restarted ends first, is t
 
   const { runs } = expectAnswer(await server("east").ask("runs", { envoy: agent.hostname }), "runs");
   expect(runs.filter(({ counts }) => counts.changed === 3)).toHaveLength(2);
+
+  // Without its bolt, a `vigo leave` interrupts a run and fails. The same process goes on, and still owes the restart.
+  const leaving = join(agent.state, leavingFileName);
+  await publish([
+    { command: "drift", run: "rm f", only_if: "mv go going", cwd: folder },
+    file("f", { notify: ["service keeper.service"] }),
+    { service: "keeper.service" },
+    { command: "leave", run: `touch ${leaving}; sleep 1`, only_if: "rm going", cwd: folder },
+  ]);
+  await rests(/ 2 running 0[ 0]*$/u);
+  const before = readFileSync(log, "utf8").length;
+  const logs = (text: string) => expect.poll(() => readFileSync(log, "utf8").slice(before), { timeout }).toMatch(text);
+  await server("east").end();
+  await logs("no answer");
+  const mainPid = () => machine.ask("systemctl", "show", "--value", "--property=MainPID", "keeper");
+  const pid = mainPid();
+  writeFileSync(join(folder, "go"), "");
+  await logs("resting after vigo leave");
+  expect(mainPid()).toBe(pid);
+  rmSync(leaving);
+  server("east").start();
+  await expect.poll(mainPid, { timeout }).not.toBe(pid);
 });
 
 test.skipIf(!canRunSystemd)("a restart stays owed if systemctl fails, unless the agent is being stopped", async () => {

@@ -62,6 +62,7 @@ async function runUntilStopped(options: RunOptions, atStart: RunTarget, log: Log
   const cancel = new AbortController();
   /** Restarts or stops of the agent's own service that the last run asked for. They wait until it is reported. */
   let deferred: DeferredStep[] = [];
+  let askingSystemd: Promise<unknown> = Promise.resolve();
   const gate = new AuthorsGate(machine.stateFolder);
   const dryRuns = new DryRunJobs({ machine, log, gate, shutdown: shutdown.signal });
   const contact = new ContactRecorder(options.state);
@@ -117,8 +118,9 @@ async function runUntilStopped(options: RunOptions, atStart: RunTarget, log: Log
         !options.state.holds.isHeld()
       )
         sweepWithoutPolicy(machine, log);
-      const steps = deferred.splice(0);
-      if (steps.length > 0) void runDeferred(steps, log).then(() => options.once && end(null));
+      // During a shutdown they stay owed, since this process may go on after it.
+      const steps = shutdown.signal.aborted ? [] : deferred.splice(0);
+      if (steps.length > 0) askingSystemd = runDeferred(steps, log).then(() => options.once && end(null));
       else if (options.once) end(null);
     },
   });
@@ -131,7 +133,7 @@ async function runUntilStopped(options: RunOptions, atStart: RunTarget, log: Log
   shutdown.abort();
   const graceTimer = setTimeout(() => cancel.abort(), graceMs);
   const graceEnd = new Promise<void>((resolve) => setTimeout(resolve, graceMs + lastProgramMs).unref());
-  await Promise.race([agent.stop(dryRuns.ended()), graceEnd]);
+  await Promise.race([Promise.all([agent.stop(dryRuns.ended()), askingSystemd]), graceEnd]);
   clearTimeout(graceTimer);
   // A download from a URL may have outlasted its run.
   cancel.abort();

@@ -64,7 +64,7 @@ export async function upgrade(options: UpgradeOptions): Promise<boolean> {
     return true;
   } catch (caught) {
     const why = caught instanceof Error ? caught.message : String(caught);
-    log.error("the upgrade failed; this agent goes on", { why });
+    log.error(`the upgrade failed${options.shutdown.aborted ? "" : "; this agent goes on"}`, { why });
     await tell(options, "failed", why);
     return false;
   } finally {
