@@ -92,8 +92,10 @@ test.skipIf(!canRunSystemd)("a restart stays owed if systemctl fails, unless the
     for (const isStopped of [false, true]) {
       const shutdown = new AbortController();
       const run = async (words, how) => {
+        // The stop comes during the step's first program. A restart that is asked for after it would undo the stop.
+        if (shutdown.signal.aborted) console.log("after the stop:", ...words);
+        if (isStopped && steps.length > 0) shutdown.abort();
         if (!words.includes("--no-block")) return createProgramRunner(null)(words, how);
-        if (isStopped) shutdown.abort();
         return { type: "signal", signal: "SIGTERM", output: "" };
       };
       const refreshes = refreshesInMemory(["service keeper"]);

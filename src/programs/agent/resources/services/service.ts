@@ -69,11 +69,12 @@ export async function checkService(
   return {
     ...differs,
     summary: `${summary} after this run`,
-    apply: () => runVerbs(resource, unit, [...enablementChanges, ...masking], ctx),
-    deferred: async () => {
+    apply: async () => {
+      await runVerbs(resource, unit, [...enablementChanges, ...masking], ctx);
       await resetStartLimits(unit, ctx);
-      await systemctl([...runningChanges, "--no-block", "--", unit.id], resource.name, ctx);
     },
+    // One call only: an operator's stop that came between two would be undone by the restart.
+    deferred: () => systemctl([...runningChanges, "--no-block", "--", unit.id], resource.name, ctx),
   };
 }
 
