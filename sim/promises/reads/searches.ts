@@ -5,6 +5,7 @@ import type { SimProcess } from "../../world/process.ts";
 import type { Audit } from "../../invariants/oracle.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { isValidPattern } from "../members/globs.ts";
+import { MemberList } from "../members/member-list.ts";
 import { isMatch } from "../policy/catalog-twin.ts";
 
 /** Longer logs and larger spanners are not judged. */
@@ -62,8 +63,9 @@ export function searchJudge(scene: Scene): Judge {
       }
       const other = processes[turn % processes.length];
       if (other === undefined) return;
-      // A successor is listed under the name of the bolt that has left.
-      const name = server.status()?.bolts.find(({ id }) => id === other.id)?.name ?? other.config.name;
+      // A successor is listed under the name of the bolt that has left, also after it has left in its turn.
+      const list = MemberList.of(server.disk.saved().rows.map(({ message }) => message));
+      const name = list?.seats.get(other.id)?.name ?? other.config.name;
       judge({ bolt: other.id, name }, { about: other.id });
     },
   };
