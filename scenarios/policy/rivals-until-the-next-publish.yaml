@@ -25,5 +25,4 @@ expect:
   - {at: 199s, expect: {on: b3, rivals: 1}}
   - {finally: {on: b1, rivals: 0}}
   - {finally: {on: b2, rivals: 0}}
-  - {never: {noted: policy-restated}}
 settle: 60s

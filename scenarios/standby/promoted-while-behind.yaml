@@ -38,6 +38,5 @@ expect:
   - {at: 319s, expect: {on: b1, serves: 2}}
   - {at: 319s, expect: {on: b1, rivals: 4}}
   - {at: 319s, expect: {on: b2, rivals: 4}}
-  - {finally: {noted: policy-restated}}
   - {finally: {on: b2, rivals: 0}}
   - {finally: {envoy: web2.b1.example.com, applied: fix}}

@@ -48,7 +48,6 @@ const terms: readonly (readonly [use: RegExp, meaning: string])[] = [
   [/\b(?:a|the) cut\b/iu, "A cut is the point after which the orders of a removed bolt no longer count."],
   [/\bclone\b/u, "A clone is a second running copy of a server or machine, with the same key."],
   [/\bbase\b/u, "The base of a rollout is the version that machines run until their wave begins."],
-  [/\b0\.1\.0\b/u, "`vigocli spanner status -o wide` and `vigocli envoys list -o wide` show who still runs 0.1.0."],
 ];
 
 /** The limitations by subject, then the oracles. */

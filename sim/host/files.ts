@@ -1,6 +1,6 @@
 /** Reads scenario files that are named one by one, or that lie below a folder. */
 import { existsSync, lstatSync, readdirSync, readFileSync, statSync, type Stats } from "node:fs";
-import { basename, dirname, join, resolve, sep } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { required } from "../../src/core/kernel/assert.ts";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
@@ -53,7 +53,7 @@ export function shippedScenario(path: string): Scenario {
 export function openScenarios(paths: readonly string[], check?: ScenarioCheck): OpenedScenarios {
   const files: ScenarioFile[] = [];
   const problems: Problem[] = [];
-  for (const file of paths.flatMap((path) => below(orShipped(presentPath(path)), problems))) {
+  for (const file of paths.flatMap((path) => below(orShipped(path), problems))) {
     const { text, badLine } = decodeText(readFileSync(file));
     const loaded = loadScenario(text, file, check);
     // Bytes that are not UTF-8 do no harm in a comment.
@@ -95,17 +95,6 @@ function rangeWarnings({ file, scenario: { bolts } }: ScenarioFile): string[] {
       .flatMap((pattern) => lintRange(pattern) ?? [])
       .map((lintWarning) => sanitizeForTerminal(`Warning: ${file}: ${lintWarning}`)),
   );
-}
-
-/** Up to 0.2.0, the files of scenarios/found lay in that folder itself. Commands that name them there still work. */
-function presentPath(path: string): string {
-  const folder = dirname(path);
-  if (!resolve(folder).endsWith(join(sep, "scenarios", "found")) || existsSync(path)) return path;
-  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) return path;
-  // A shell passes on a pattern that matches nothing.
-  if (basename(path) === "*.yaml") return folder;
-  const places = readdirSync(folder).map((subject) => join(folder, subject, basename(path)));
-  return places.find((place) => existsSync(place)) ?? path;
 }
 
 /** The manual names the files that ship as a checkout has them. These names also work in any other folder. */

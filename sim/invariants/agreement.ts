@@ -47,8 +47,6 @@ export function divergenceFindings(process: SimProcess, other: SimProcess): Find
   const differs = `its ${stillDiffers} from that of ${other.name}`;
   if (rosterOf(process).digest() !== rosterOf(other).digest())
     return [["I12", `${differs}; ${rosterGaps([process, other])}`]];
-  // A bolt before 0.5.0 keeps to itself the rows that do not count.
-  if (process.isBefore050() || other.isBefore050()) return [];
   const found = disagreement(rosterOf(process), rosterOf(other), []);
   if (found === null) return [];
   return [["I12", `${differs} in its ${found.part}; it has ${found.ours}, and the other ${found.theirs}`]];

@@ -81,25 +81,12 @@ export class Owners implements Oracle {
   }
 
   #compare({ server, probes, owners }: Routes, first: Routes, roster: Roster): void {
-    const old = [server, first.server].filter((one) => one.isBefore050());
-    const differing = probes.filter((_, at) => {
-      if (owners[at] === first.owners[at]) return false;
-      const isRest =
-        ignoresRest(server, owners[at], first.server) || ignoresRest(first.server, first.owners[at], server);
-      return this.#stage.judges("I7 both bolts know who takes the rest", !isRest, "old-bolt-ignores-rest", old);
-    });
+    const differing = probes.filter((_, at) => owners[at] !== first.owners[at]);
     if (differing.length === 0) return;
     const which = differing.every((one) => roster.view().pins.has(one)) ? "pinned hostnames" : "hostnames";
     const text = `owns other ${which} than ${first.server.name} with an equal roster; ${fewOf(differing)}`;
     this.#stage.fail("I7", server, text);
   }
-}
-
-/** Whether a bolt before 0.5.0 finds no owner, while the other knows of a bolt that takes the rest. */
-function ignoresRest(one: SimProcess, owner: BoltId | undefined, other: SimProcess): boolean {
-  const members = other.bolt()?.roster.view().members ?? [];
-  const isTaken = !other.isBefore050() && members.some(({ rest }) => rest !== null);
-  return owner === undefined && one.isBefore050() && isTaken;
 }
 
 /** Hostnames to probe, at most `most`. */

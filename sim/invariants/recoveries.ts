@@ -113,9 +113,7 @@ function knownToPeers(process: SimProcess, bolt: Bolt, former: Bolt, { processes
   if (hasTwins || process.host !== process.name || !peers.some(isFindable)) return [];
   const trees = peers.map((peer) => {
     const isMember = peer.bolt()?.roster.view().byId.get(id)?.standing.status === "member";
-    // A peer of the oldest release can prove its copy only by a heartbeat of the bolt, and has none after a restart.
-    const canProve = !peer.build.isOldest || peer.beaconAgeMs(id) !== null;
-    const copy = isMember && canProve ? peer.bolt()?.replicaOf(id) : undefined;
+    const copy = isMember ? peer.bolt()?.replicaOf(id) : undefined;
     return copy?.version.incarnation === former.fleetRows?.version.incarnation ? copy?.tree : undefined;
   });
   // The copies may lag, and still have a machine that had left the bolt before the restore.

@@ -46,13 +46,11 @@ export class Settled implements Oracle {
   }
 
   /**
-   * Each side of a spanner whose bolts have removed each other is compared with a member of its own. That one runs 0.5.0
-   * or later if any does, because more can be demanded of two such bolts.
+   * Each side of a spanner whose bolts have removed each other is compared with a member of its own.
    */
   #compare(members: readonly SimProcess[]): void {
     const firsts: SimProcess[] = [];
-    const isOld = (one: SimProcess): number => Number(one.isBefore050());
-    for (const member of members.toSorted((one, other) => isOld(one) - isOld(other))) {
+    for (const member of members) {
       const others = firsts.filter((other) => other.genesis() === member.genesis());
       const first = others.find((other) => !areSevered(other, member));
       if (others.length > 0)

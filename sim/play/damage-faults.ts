@@ -140,7 +140,6 @@ function endCertificate(run: ScenarioRun, process: SimProcess, fault: Of<"certif
 /** A bolt has proven its key to the agents that it serves, so these follow it to another TLS key (KE-2). */
 function replaceTlsKey(run: ScenarioRun, process: SimProcess, { at, bolt }: Of<"new-tls-key">): void {
   run.model.onEvent({ at, fault: "move", bolts: [bolt] });
-  for (const envoy of run.world.envoys) if (envoy.servedPlacement?.owner === process.id) process.provenTo.add(envoy);
   process.config = { ...process.config, tlsPin: pinOf(process.config.tlsPin) };
   if (process.isUp()) process.restart();
 }

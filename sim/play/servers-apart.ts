@@ -71,9 +71,9 @@ function canBeShownGrounds(server: SimProcess, members: readonly SimProcess[]): 
   const shows = (other: SimProcess): boolean => {
     const view = other.bolt()?.roster.view();
     const isDialled = own?.byId.get(other.id)?.standing.status === "member" && view?.genesis === own.genesis;
-    return isDialled && !other.isBefore050() && view.byId.get(server.id)?.standing.status !== "member";
+    return isDialled && view.byId.get(server.id)?.standing.status !== "member";
   };
-  return !server.isBefore050() && members.some(shows);
+  return members.some(shows);
 }
 
 /** Whether a view has the signer as out, or has a key as out by a row that does not count in the other view. */

@@ -9,7 +9,6 @@ import type { Bundle } from "../../src/core/protocol/membership.ts";
 import { noPeers } from "../../src/core/protocol/pair.ts";
 import type { BoltConfig } from "../../src/core/rooms/context.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
-import { readableBy } from "../world/release-names.ts";
 import type { SimProcess } from "../world/process.ts";
 import { compareAnswers } from "./answers.ts";
 import { applyFault } from "./apply-fault.ts";
@@ -226,7 +225,7 @@ function changed(server: SimProcess, change: SettingChange): BoltConfig {
   // As bolt/claim.json does, this tells of an edit after a restore, or one that a stopped member has not seen.
   const isWatched = config.isClaimEdited === false || (server.bolt() === null && server.wasMember());
   const isEdit = isWatched && !isSameNames(claimTexts(change), claimTexts(config));
-  return readableBy(installed.release, { ...config, ...change, ...(isEdit && { isClaimEdited: true }) });
+  return { ...config, ...change, ...(isEdit && { isClaimEdited: true }) };
 }
 
 /** Gives the process other settings, and passes them to its bolt. A dry run leaves the files as they are. */

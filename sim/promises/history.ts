@@ -33,8 +33,6 @@ export class History {
   /** The steps and faults that have begun. */
   readonly events: ScenarioEvent[] = [];
   readonly rewinds: Rewind[] = [];
-  /** Where releases are mixed, tells which refusals of the earlier one prove nothing. */
-  leavesUnconfirmed: ((sent: SentRequest) => boolean) | null = null;
 
   /** The terms of the enrollment token that a request orders, if it does. A renewal has those of the token that it names. */
   tokenTermsOf(request: AdminRequest): TokenTerms | undefined {

@@ -8,54 +8,42 @@ import { loadEarlierRelease } from "./earlier-build.ts";
 import type { EarlierName, ReleaseName } from "../world/release-names.ts";
 import { readingTwice } from "./messages.ts";
 import { ownFormats, partsOf, Storage, type Formats } from "./storage.ts";
-import { spelled } from "../scenario/spellings.ts";
 
 export type Builds = Readonly<Record<"earlier" | "current", Build>>;
 
 export function buildsOf(name: EarlierName, { signatures }: SimWorld, checker: Checker): Builds {
   const earlier = loadEarlierRelease(name);
-  const { isOldest } = earlier.build;
   const writtenEarlier = new WeakSet<object>();
   const storageOf = (release: ReleaseName, own: Formats, other: Formats): Storage =>
     new Storage({
       own,
       other,
       isForeign: (part) => writtenEarlier.has(part) !== (release === name),
-      isBesideOldest: isOldest,
       isOlder: release === name,
       verifier: signatures,
       onUnreadable: (what, why) =>
-        checker.fail(
-          "storage",
-          "",
-          `the release ${spelled("release", release)} cannot read ${what} that the other has stored: ${why}`,
-        ),
+        checker.fail("storage", "", `the release ${release} cannot read ${what} that the other has stored: ${why}`),
     });
   const then = storageOf(name, earlier.formats, ownFormats);
   const today = storageOf("current", ownFormats, earlier.formats);
   const noteWriter = (writes: readonly Write[]): void => {
     for (const part of writes.flatMap(partsOf)) writtenEarlier.add(part);
   };
-  // An agent of ab8d57b0 leaves these files alone.
-  const stamps = new WeakMap<AgentFiles, StampFile>();
   return {
     earlier: {
       ...earlier.build,
-      // ab8d57b0 holds some messages in another shape, which cannot be compared.
-      ...(!isOldest && readingTwice(earlier.build, (text) => checker.fail("misread", "", text))),
+      ...readingTwice(earlier.build, (text) => checker.fail("misread", "", text)),
       readDatabase: (saved) => then.database(saved),
       createDriver: (parts) => earlier.build.createDriver({ ...parts, ports: then.ports(parts.ports, noteWriter) }),
       readAgentFiles(machine) {
-        stamps.set(machine, stampIn(machine));
-        return withStamp(then.agentFiles(machine), isOldest ? undefined : stampIn(machine));
+        return withStamp(then.agentFiles(machine), stampIn(machine));
       },
     },
     current: {
       ...thisBuild,
       readDatabase: (saved) => today.database(saved),
       createDriver: (parts) => thisBuild.createDriver({ ...parts, ports: today.ports(parts.ports, () => undefined) }),
-      readAgentFiles: (machine) =>
-        withStamp(today.agentFiles(machine), isOldest ? stamps.get(machine) : stampIn(machine)),
+      readAgentFiles: (machine) => withStamp(today.agentFiles(machine), stampIn(machine)),
     },
   };
 }

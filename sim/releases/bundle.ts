@@ -12,7 +12,6 @@ import * as keys from "../../src/core/driver/keys.ts";
 import { sha256Hex } from "../../src/core/kernel/digest.ts";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
 import { earlierReleases, lastRelease, type EarlierName } from "../world/release-names.ts";
-import { spelled } from "../scenario/spellings.ts";
 
 const exported = {
   "adapters/crypto/install-sha256": "",
@@ -37,34 +36,17 @@ const exportedLater = {
   "core/wire/agent-state": `${exported["core/wire/agent-state"]}, decodeGuard, encodeGuard`,
 };
 
-const alsoExported: Readonly<Record<EarlierName, Readonly<Record<string, string>>>> = {
-  ab8d57b0: {
-    "adapters/terminal/checks": "runChecks",
-    "core/wire/agent-frames": "decodeAgentReply, encodeAgentRequest",
-    "programs/agent/authors/gate": "AuthorsGate",
-  },
-  "0.2.0": exportedLater,
-  "0.3.0": exportedLater,
-  "0.4.0": exportedLater,
-  "0.5.0": exportedLater,
-};
-
 /** The name under which the script asks for today's boxes of secrets. */
 const hostKeys = "vigosim:keys";
 
 /** The files that are written over the sources of a release. */
-function writtenFor(release: EarlierName): Record<string, string> {
+function writtenFor(): Record<string, string> {
   return {
-    "entry.ts": Object.entries({ ...exported, ...alsoExported[release] })
+    "entry.ts": Object.entries({ ...exported, ...exportedLater })
       .map(([path, names]) => `${names === "" ? "import" : `export { ${names} } from`} "./src/${path}.ts";`)
       .join("\n"),
     // The operator opens the boxes that a bolt has made, and the reverse.
     "src/core/driver/keys.ts": `export * from "${hostKeys}";`,
-    // The gate of ab8d57b0 gets a simulated disk in the place of its folder.
-    "src/programs/agent/authors/saved.ts": `export const dryRunsKept = 64;
-      export const isSavedWhole = () => true;
-      export const loadAuthors = (disk) => disk.saved;
-      export const saveAuthors = (disk, saved) => disk.save(saved);`,
   };
 }
 
@@ -74,7 +56,7 @@ export class ReleaseUnavailable extends Error {
   readonly refusal: Refusal;
 
   constructor(release: EarlierName, cause: string, next: string) {
-    const message = `The release ${spelled("release", release)} is built from the git history, and ${cause}.`;
+    const message = `The release ${release} is built from the git history, and ${cause}.`;
     super(`${message} Next: ${next}`);
     this.refusal = { code: "RELEASE_UNAVAILABLE", message, next };
   }
@@ -115,7 +97,7 @@ function topFolder(): string {
 }
 
 function scriptIn(root: string, release: EarlierName): string {
-  const written = writtenFor(release);
+  const written = writtenFor();
   const name = `${release}-${sha256Hex(JSON.stringify(written)).slice(0, 12)}.cjs`;
   const script = join(root, ".build", "released", name);
   if (existsSync(script)) return script;

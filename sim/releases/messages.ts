@@ -6,7 +6,6 @@ import { Codec } from "../../src/core/driver/codec.ts";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
 import { thisBuild, type Build } from "../world/build.ts";
 import { fieldNotKept } from "../world/equality.ts";
-import { spelled } from "../scenario/spellings.ts";
 
 type Decoders = Pick<Build, "release" | "createCodec" | "decodeAgentReply">;
 
@@ -17,8 +16,7 @@ export function readingTwice(earlier: Decoders, fail: (text: string) => void): D
     (...given: Given): Read => {
       const read = then(...given);
       const why = whyUnlike(read, today(...given));
-      if (why !== null)
-        fail(`the release ${spelled("release", release)} and this build do not read ${what} alike: ${why}`);
+      if (why !== null) fail(`the release ${release} and this build do not read ${what} alike: ${why}`);
       return read;
     };
   return {

@@ -1,28 +1,17 @@
 /** Installs releases on the servers and agents of a run, and has only safety judged while they are mixed. */
 import { matchesText } from "../../src/core/pattern/glob.ts";
 import type { Checker } from "../invariants/checker.ts";
-import type { History } from "../promises/history.ts";
 import { AgentInstallation } from "../world/agent-upgrade.ts";
 import type { Build } from "../world/build.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
-import { orderIn } from "../world/orders.ts";
 import type { SimProcess } from "../world/process.ts";
-import {
-  earlierReleases,
-  readableBy,
-  type EarlierName,
-  type ReleaseName,
-  type ReleaseSettings,
-} from "../world/release-names.ts";
+import { earlierReleases, type EarlierName, type ReleaseName, type ReleaseSettings } from "../world/release-names.ts";
 import type { Installer, SimWorld } from "../world/world.ts";
 import { buildsOf } from "./builds.ts";
-import { isAboutSafety, limitationFor } from "./safety.ts";
+import { isAboutSafety } from "./safety.ts";
 
 /** How long the first run of a new agent takes, when its bolt upgrades it. */
 const trialUs = 2_000_000;
-
-/** The codes with which ab8d57b0 refuses an order whose answer was lost. Judges take such an order as uncertain. */
-const lostAnswerCodes: readonly string[] = ["UNREACHABLE", "OWNER_UNAVAILABLE", "TARGET_UNAVAILABLE"];
 
 /** Gives each server, and each agent that is yet to come, the release that it begins with. */
 export function mixReleases(
@@ -30,27 +19,23 @@ export function mixReleases(
   { bolts, agents }: ReleaseSettings,
   world: SimWorld,
   checker: Checker,
-  history: History,
 ): void {
   const builds = buildsOf(earlier, world, checker);
   const buildOf = (release: ReleaseName): Build => (release === earlier ? builds.earlier : builds.current);
   const versionOf = (release: ReleaseName): string =>
     earlierReleases[earlier][release === earlier ? "version" : "successor"];
-  const oldest = { onServer: false, onAgent: false };
   let newcomers = agents;
   const installer: Installer = {
     installServer(server, release) {
       if (server.installed === buildOf(release)) return false;
       server.installed = buildOf(release);
-      server.config = readableBy(release, { ...server.config, softwareVersion: versionOf(release) });
-      oldest.onServer ||= server.installed.isOldest;
+      server.config = { ...server.config, softwareVersion: versionOf(release) };
       return true;
     },
     installAgent(envoy, release) {
       if (envoy.installed === buildOf(release)) return false;
       envoy.installed = buildOf(release);
       envoy.installation = new AgentInstallation(versionOf(release), "works", trialUs);
-      oldest.onAgent ||= envoy.installed.isOldest;
       return true;
     },
     upgradeNewcomers() {
@@ -65,26 +50,9 @@ export function mixReleases(
     const own = Object.entries(newcomers?.each ?? {}).find(([pattern]) => matchesText(pattern, envoy.hostname));
     installer.installAgent(envoy, own?.[1].release ?? newcomers?.release ?? "current");
   };
-  checker.precondition = (oracle, concern, bolt) => {
-    if (
-      installer.isMixed() &&
-      !checker.judges(`${oracle} a finding while releases are mixed`, isAboutSafety(oracle, concern))
-    )
-      return false;
-    const limitation = limitationFor(oracle, concern, oldest, history) ?? undefined;
-    const concerned = world.processes.filter(({ name }) => bolt === "" || name === bolt);
-    return checker.judges(
-      `${oracle} a finding that the oldest release does not explain`,
-      limitation === undefined,
-      limitation,
-      concerned,
-    );
-  };
-  history.leavesUnconfirmed = ({ to, request, answer }) => {
-    const mayBeLost = answer?.type === "refused" && lostAnswerCodes.includes(answer.refusal.code);
-    if (!mayBeLost || orderIn(request)?.dryRun !== false) return false;
-    return !checker.judges("P1 a refusal is certain", !to.build.isOldest, "old-refusal-uncertain", [to]);
-  };
+  checker.precondition = (oracle, concern) =>
+    !installer.isMixed() ||
+    checker.judges(`${oracle} a finding while releases are mixed`, isAboutSafety(oracle, concern));
 }
 
 function isBehind(one: SimProcess | SimEnvoy): boolean {

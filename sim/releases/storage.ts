@@ -60,8 +60,6 @@ export interface StorageParts {
   readonly other: Formats;
   /** Whether the other release wrote the record that has this object. */
   isForeign(part: object): boolean;
-  /** Whether the earlier release is ab8d57b0, which has no guards and holds records in another shape. */
-  readonly isBesideOldest: boolean;
   /** Whether `own` is of the earlier release. */
   readonly isOlder: boolean;
   readonly verifier: Verifier;
@@ -102,8 +100,8 @@ export class Storage {
 
   /** The files of an agent, which the other release has written. */
   agentFiles({ saved, work }: AgentFiles): AgentFiles {
-    const { other, isBesideOldest } = this.#parts;
-    const guard = isBesideOldest ? undefined : work?.guard;
+    const { other } = this.#parts;
+    const guard = work?.guard;
     const [enrollment = null] = saved
       ? this.#carry("an enrollment", (reader) => reader.decodeEnrollment(other.encodeEnrollment(saved)))
       : [];
@@ -200,9 +198,9 @@ export class Storage {
 
   /** Both releases have to read the same from the bytes, apart from the fields that have been added since. */
   #carry<Value>(what: string, decode: (reader: Formats) => Value | Malformed): Value[] {
-    const { own, other, isBesideOldest, isOlder } = this.#parts;
+    const { own, other, isOlder } = this.#parts;
     const read = this.#read<Value>(what, decode(own));
-    for (const value of isBesideOldest ? [] : read) {
+    for (const value of read) {
       const field = isOlder ? fieldNotKept(value, decode(other)) : fieldNotKept(decode(other), value);
       if (field !== null) this.#parts.onUnreadable(what, `it finds another value in record${field}`);
     }

@@ -48,7 +48,6 @@ function valueText(field: string, value: unknown): string {
   if (typeof value === "number" && field === "share") return `${value / 10_000}%`;
   if (typeof value === "number" && field === "speed") return `${Number((100 * value).toPrecision(6))}%`;
   if (typeof value === "number" && durationFields.has(field)) return spanText(value);
-  if (typeof value === "string" && field === "release") return spelled("release", value);
   if (field === "harm" && Array.isArray(value)) return value.map(harmText).join(" and ");
   if (Array.isArray(value)) return listText(value);
   if (typeof value === "object" && value !== null && "min" in value && "max" in value) {

@@ -1,9 +1,8 @@
 /** Finds out whether a scenario mixes releases, and checks the settings and steps that do. */
 import type { Complaint, Path } from "../../src/adapters/yaml/problem.ts";
-import { lastRelease, oldestRelease, type EarlierName, type ReleaseSettings } from "../world/release-names.ts";
+import { lastRelease, type EarlierName, type ReleaseSettings } from "../world/release-names.ts";
 import type { Scenario, ScenarioEvent } from "./grammar.ts";
 import type { Hostnames } from "./hostnames.ts";
-import { spelled } from "./spellings.ts";
 
 /** The earlier releases that a scenario names, each with the place that does. */
 function namedIn({ bolts, agents, steps }: Scenario): { readonly release: EarlierName; readonly path: Path }[] {
@@ -13,7 +12,7 @@ function namedIn({ bolts, agents, steps }: Scenario): { readonly release: Earlie
   ]);
   const inSteps = steps.flatMap((step, at) =>
     "do" in step && step.do === "downgrade"
-      ? [{ release: step.release ?? oldestRelease, path: ["steps", at, "do"] }]
+      ? [{ release: step.release ?? lastRelease, path: ["steps", at, "do"] }]
       : [],
   );
   return [...inSettings, ...inSteps].flatMap(({ release, path }) =>
@@ -40,10 +39,6 @@ export function checkReleases(
     if (!hostnames.hasMatch(pattern)) complain(["agents", "each", pattern], { message, value: pattern });
   }
   const earlier = earlierReleaseOf(scenario);
-  for (const { release, path } of namedIn(scenario)) {
-    const message = `This means the release ${spelled("release", release)}, but a scenario has only one earlier release. Say release: ${spelled("release", earlier ?? release)} here too.`;
-    if (release !== earlier) complain(path, { message });
-  }
   scenario.steps.forEach((step, at) => {
     const message = whyInvalid(step, earlier !== null);
     if (message !== null) complain(["steps", at, "do"], { message });

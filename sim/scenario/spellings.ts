@@ -7,7 +7,6 @@ import type { z } from "zod";
 import { validateValue, type PathComplaint } from "../../src/adapters/yaml/complaints.ts";
 import { closestWord } from "../../src/core/kernel/text.ts";
 import { wordOf } from "../world/order-words.ts";
-import { oldestRelease } from "../world/release-names.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -17,7 +16,6 @@ const spellings = {
   field: { licence: "license", voucher: "token_for" },
   request: { licence: "license", ...byWord("token-create", "token-list", "token-revoke") },
   answer: { licence: "license", ...byWord("token-created", "token-list", "token-revoked") },
-  release: { [oldestRelease]: "0.1.0" },
 };
 type Kind = keyof typeof spellings;
 
@@ -55,7 +53,6 @@ export function validateSpelled<T>(schema: z.ZodType<T>, content: unknown): Retu
 
 /** The places that have such words; `#` is an item of a list. Elsewhere a key may be a name that the author chose. */
 const stepOrState = /^(?:steps\/#|expect\/#\/\w+)$/u;
-const settings = /^(?:bolts|agents)(?:\/each\/.+)?$/u;
 const depthMax = 3;
 
 function inOlderWords(value: unknown, path: readonly string[]): unknown {
@@ -65,8 +62,7 @@ function inOlderWords(value: unknown, path: readonly string[]): unknown {
   const place = path.join("/");
   const entries = Object.entries(value).map(([key, inner]): [string, unknown] => {
     if (stepOrState.test(place)) return olderField(value, key);
-    const isRelease = key === "release" && settings.test(place);
-    return [key, isRelease ? olderWord("release", inner) : inOlderWords(inner, [...path, key])];
+    return [key, inOlderWords(inner, [...path, key])];
   });
   return Object.fromEntries(entries);
 }
@@ -74,7 +70,6 @@ function inOlderWords(value: unknown, path: readonly string[]): unknown {
 function olderField(holder: Fields, key: string): [string, unknown] {
   const value = holder[key];
   if (key === "do") return [key, olderWord("step", value)];
-  if (key === "release") return [key, olderWord("release", value)];
   if (key === "is" && "answer" in holder && Array.isArray(value))
     return [key, value.map((word: unknown) => olderWord("answer", word))];
   // If a field is given in both spellings, the grammar refuses one of them.
@@ -92,8 +87,7 @@ function asWritten(complaint: PathComplaint, content: unknown): PathComplaint {
     return key;
   });
   const last = path.at(-1);
-  const valueKind = last === "release" ? "release" : "step";
-  const kind = complaint.isKey ? "field" : valueKind;
+  const kind = complaint.isKey ? "field" : "step";
   const words = complaint.allowed?.split(", ").map((word) => spelled(kind, word));
   if (words === undefined || words.join(", ") === complaint.allowed) return { ...complaint, path };
   const typed = complaint.isKey ? last : complaint.value;
@@ -131,8 +125,7 @@ function spelledForm(form: Form): Form {
   if (form.properties === undefined) return form;
   const fields = Object.entries(form.properties).map(([name, field]) => {
     const step = name === "do" && field.const !== undefined && { const: spelled("step", field.const) };
-    const releases = field.enum && { enum: field.enum.map((word) => spelled("release", word)) };
-    return [spelled("field", name), { ...field, ...step, ...releases }] as const;
+    return [spelled("field", name), { ...field, ...step }] as const;
   });
   const required = form.required?.map((name) => spelled("field", name));
   return { ...form, properties: Object.fromEntries(fields), ...(required && { required }) };
@@ -143,9 +136,8 @@ function withBothOptions(form: Form): Form {
   if (form.properties === undefined) return form;
   const both = (kind: Kind, word: string): string[] => [spelled(kind, word), olderWord(kind, word)];
   const fields = Object.entries(form.properties).flatMap(([name, field]) => {
-    const releases = field.enum && { enum: [...new Set(field.enum.flatMap((word) => both("release", word)))] };
     const names = form.required?.includes(name) === true ? [name] : both("field", name);
-    return names.map((each) => [each, { ...field, ...releases }] as const);
+    return names.map((each) => [each, { ...field }] as const);
   });
   return { ...form, properties: Object.fromEntries(fields) };
 }

@@ -2,8 +2,6 @@
 import { Downloads, type DownloadPorts, type PartialFile } from "../../src/core/agent/downloads.ts";
 import type { AgentReply, AgentRequest } from "../../src/core/fleet-model/agent.ts";
 import type { DryRunCatalog, DryRunReport } from "../../src/core/fleet-model/dry-run.ts";
-import { concat } from "../../src/core/kernel/bytes.ts";
-import { sha256Hex } from "../../src/core/kernel/digest.ts";
 import { transferLimits } from "../../src/core/kernel/transfer.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import type { FileSource } from "../../src/core/policy/resource.ts";
@@ -19,8 +17,6 @@ export interface Download {
   readonly held: Set<string>;
   /** The memory of the agent's process, with what its last run has left unfinished. */
   readonly memory: { unfinished: PartialFile | null };
-  /** Whether the agent is of an earlier release. */
-  readonly isBefore050: boolean;
   after(delayUs: number, action: () => void): void;
   nowMs(): number;
   /** Whether the run was told to end early. */
@@ -55,7 +51,6 @@ export function downloadPorts(
 
 /** Fetches the files one after another, and adds those that have come to `held`. */
 export function fetchFiles(download: Download, files: readonly FileSource[], done: () => void): void {
-  if (download.isBefore050) return fetchAsEarlier(download, files, done);
   const { held, memory } = download;
   const downloads = new Downloads(downloadPorts(download), memory.unfinished);
   const left = [...files];
@@ -81,30 +76,6 @@ export function fetchFiles(download: Download, files: readonly FileSource[], don
   };
   fetchNext();
   watchRun();
-}
-
-/** How often a bolt may ask an agent of an earlier release to wait for one part. */
-const waitsMax = 3;
-
-/** An earlier release asks for one part at a time, and takes each file from the first bolt that gives all of it. */
-function fetchAsEarlier(download: Download, files: readonly FileSource[], done: () => void): void {
-  const [file, ...others] = files;
-  const [ask] = download.bolts;
-  if (file === undefined || ask === undefined) return done();
-  const end = (isWhole: boolean): void => {
-    if (isWhole) download.held.add(file.digest);
-    else download.bolts.shift();
-    fetchAsEarlier(download, isWhole ? others : files, done);
-  };
-  const fetchRest = (bytes: Uint8Array, waits: number): void => {
-    if (bytes.length >= file.size) return end(sha256Hex(bytes) === file.digest);
-    ask({ type: "file-part", hostname: download.hostname, digest: file.digest, from: bytes.length }, (reply) => {
-      if (reply?.type === "file-part" && reply.bytes.length > 0) fetchRest(concat(bytes, reply.bytes), 0);
-      else if (reply?.type !== "wait" || waits === waitsMax) end(false);
-      else download.after(1_000 * reply.retryMs, () => fetchRest(bytes, waits + 1));
-    });
-  };
-  fetchRest(new Uint8Array(0), 0);
 }
 
 /** Fetches the catalog of a job that a bolt has pushed, looks at it, and reports. */

@@ -23,8 +23,6 @@ export type AgentFiles = Pick<AgentBoot, "saved" | "work">;
 
 export interface Build {
   readonly release: ReleaseName;
-  /** Whether it is ab8d57b0, which lacks much that later releases have, such as holds and `bolt/member.json`. */
-  readonly isOldest: boolean;
   /** What it finds in a database at its start. */
   readDatabase(saved: SavedState): SavedState;
   createBolt(boot: Boot, now: Micros): Bolt;
@@ -41,7 +39,6 @@ export interface Build {
 
 export const thisBuild: Build = {
   release: "current",
-  isOldest: false,
   readDatabase: (saved) => saved,
   createBolt: (boot, now) => Bolt.create(boot, now),
   createCodec: (verifier, spannerId) => new Codec(verifier, spannerId),

@@ -84,7 +84,6 @@ export interface End {
   readonly endpoint: Endpoint;
   /** The epoch of the process that opened this end. A restarted process has another, and gets nothing from here. */
   readonly epoch: number;
-  readonly isBefore050: boolean;
   /** Whether its process considers the stream open. */
   isUp: boolean;
   /** Whether its process knows of the stream. A stream from a stranger, a bolt that is no peer, is not announced. */
@@ -126,20 +125,16 @@ export class Connection {
   /** The ways to both ends; null on an infinitely wide link. */
   readonly #ways: readonly [Way, Way] | null;
   #bulk: "unused" | "open" | { readonly waiting: (() => void)[] } = "unused";
-  readonly #onSilent: (side: 0 | 1) => void;
 
-  /** `onSilent` is called when an end of an earlier release has waited too long for the rest of a message. */
-  constructor(network: NetworkContext, dialler: Endpoint, acceptor: Endpoint, onSilent: (side: 0 | 1) => void) {
+  constructor(network: NetworkContext, dialler: Endpoint, acceptor: Endpoint) {
     this.#network = network;
     this.openedUs = network.loop.nowUs;
     this.ends = [endOf(dialler), endOf(acceptor)];
-    this.#onSilent = onSilent;
     this.#ways = network.lines.isNarrow(dialler.index, acceptor.index) ? [this.#wayTo(0), this.#wayTo(1)] : null;
   }
 
   /** The time without a byte after which this end gives the stream up, µs. */
   patienceUs(side: 0 | 1): number {
-    if (this.ends[side].isBefore050) return silenceUs;
     const roundTripUs = this.#network.conditions.roundTripUs(this.ends[0].endpoint.index, this.ends[1].endpoint.index);
     return 1_000 * patienceMs(silenceTimes, roundTripUs / 1_000);
   }
@@ -263,7 +258,7 @@ export class Connection {
     const { id } = message;
     const end = this.ends[side];
     const { endpoint } = end;
-    const isTransfer = message.isTransfer && !end.isBefore050;
+    const isTransfer = message.isTransfer;
     const served = isTransfer ? end.servedTransfers : end.served;
     const isBusy = this.#isFull(served, isTransfer ? servedTransfersMax : servedCallsMax);
     const refusal = isBusy ? busyReply : end.isAnnounced ? null : refuse(arrival);
@@ -335,7 +330,7 @@ export class Connection {
     const { index } = this.ends[side].endpoint;
     const open = (): Flow =>
       this.#network.lines.open(this.peerOf(index).index, index, (bytes) => this.#prolong(side, bytes));
-    const route = this.ends.some(({ isBefore050 }) => isBefore050) ? null : new BulkRoute();
+    const route = new BulkRoute();
     return { stream: open(), bulk: open(), route, lastBulkArrivalUs: 0 };
   }
 
@@ -350,7 +345,6 @@ export class Connection {
     const parcel: Parcel = {
       bytes,
       cargo: message.type === "reply" ? message.cargo : undefined,
-      onBegin: end.isBefore050 ? () => this.#awaitWhole(way.stream, parcel, side) : undefined,
       onSent: (queuedUs) => {
         const atUs = Math.max(isBulk ? way.lastBulkArrivalUs : end.lastArrivalUs, loop.nowUs + queuedUs + delayUs);
         if (isBulk) way.lastBulkArrivalUs = atUs;
@@ -360,13 +354,6 @@ export class Connection {
     };
     if (isBulk) this.#onceBulkIsOpen(() => lines.send(way.bulk, parcel));
     else lines.send(way.stream, parcel);
-  }
-
-  #awaitWhole(flow: Flow, parcel: Parcel, side: 0 | 1): void {
-    const { loop } = this.#network;
-    loop.schedule(loop.nowUs + silenceUs, events.stream, flow.to, flow.from, () => {
-      if (flow.parcels[0] === parcel) this.#onSilent(side);
-    });
   }
 
   #onceBulkIsOpen(send: () => void): void {
@@ -423,7 +410,6 @@ function endOf(endpoint: Endpoint): End {
   return {
     endpoint,
     epoch: endpoint.epoch(),
-    isBefore050: endpoint.isBefore050(),
     isUp: true,
     isAnnounced: false,
     lastArrivalUs: 0,

@@ -11,8 +11,6 @@ export interface Endpoint {
   /** Whether a process runs here, paused or not. */
   isUp(): boolean;
   isPaused(): boolean;
-  /** Whether its process runs an earlier release. Those have no bulk connection, and count only whole messages as life. */
-  isBefore050(): boolean;
   /** Changes with every start of the process, so that answers to an earlier one are dropped. */
   epoch(): number;
   /** Called before the running process sends an answer, because it may crash there. */

@@ -28,7 +28,6 @@ import { Malformed } from "../../src/core/kernel/bytes.ts";
 import type { AppliedRun } from "../../src/core/fleet-model/run.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 import { connectMs, requestMs } from "../../src/core/agent/delays.ts";
-import { isBefore030, isBefore050 } from "./release-names.ts";
 import type { AgentPort } from "./agent-port.ts";
 import { randomStreams } from "./sim-random.ts";
 import { thisBuild, type Build } from "./build.ts";
@@ -295,22 +294,12 @@ export class SimEnvoy implements AgentPorts {
     return this.isCutOff() ? null : agentDelayUs(this.#context, from, to);
   }
 
-  isBefore050(): boolean {
-    return isBefore050(this.build.release);
-  }
-
   /** Its connection to a bolt; undefined if no line with a bandwidth lies between them. */
   #connection(target: SimProcess, kind: keyof Connections): ClientConnection | undefined {
     if (!this.#context.lines.isNarrow(this.site, target.index)) return undefined;
     const held = (this.#connections ??= new Map<SimProcess, Connections>()).get(target) ?? {};
     this.#connections.set(target, held);
-    return (held[kind] ??= new ClientConnection(
-      this.#context,
-      events.envoy,
-      this.site,
-      target.index,
-      !this.isBefore050(),
-    ));
+    return (held[kind] ??= new ClientConnection(this.#context, events.envoy, this.site, target.index, true));
   }
 
   /** Ends its connections to a bolt. Their calls fail after `resetUs`, or else at their deadlines. */
@@ -388,7 +377,7 @@ export class SimEnvoy implements AgentPorts {
   /** Plays `vigo hold`, with the end counted from now, or `vigo release`. An earlier release has neither. */
   holdHere(hold: Pause | null): void {
     const own = hold && { wallMs: this.#wallMs(), pauses: [hold], isRunning: false };
-    if (this.saved !== null && !this.installed.isOldest) this.#followHoldFiles({ ...this.holdFiles, own }, true);
+    if (this.saved !== null) this.#followHoldFiles({ ...this.holdFiles, own }, true);
   }
 
   savePauses(pauses: readonly Pause[], isRunning: boolean): void {
@@ -402,9 +391,9 @@ export class SimEnvoy implements AgentPorts {
     const { nowUs } = this.#context.loop;
     const own = pausesLeft(files.own, this.#wallMs());
     const told = pausesLeft(files.taken, this.#wallMs()).filter(({ kind }) => kind === "hold");
-    const leftMs = this.build.isOldest ? 0 : (longest([...own, ...told])?.untilMs ?? 0);
+    const leftMs = longest([...own, ...told])?.untilMs ?? 0;
     this.heldUntilUs = leftMs > 0 ? nowUs + 1_000 * leftMs : Math.min(this.heldUntilUs, nowUs);
-    if (tellsAgent && !this.build.isOldest) this.#driver?.onHold(own[0] ?? null);
+    if (tellsAgent) this.#driver?.onHold(own[0] ?? null);
   }
 
   /** Crashes now; its disk stays. */
@@ -593,7 +582,6 @@ export class SimEnvoy implements AgentPorts {
       memory: this.#downloadMemory,
       after,
       nowMs: () => Math.floor(this.#context.loop.nowUs / 1_000),
-      isBefore050: this.isBefore050(),
       isCancelled: () => this.#runEnding !== null,
       onAnswer: () => this.#driver?.onDownloading(),
       agent: this.build === thisBuild ? this.#waitingAgent() : undefined,
@@ -698,9 +686,9 @@ export class SimEnvoy implements AgentPorts {
       done(reply instanceof Malformed ? null : reply);
     };
     const file = request.type === "file-part" ? request.digest : undefined;
-    const timeoutUs = file === undefined || this.isBefore050() ? timeout : stallTime;
+    const timeoutUs = file === undefined ? timeout : stallTime;
     const isUp = target?.isUp() === true;
-    const connection = isUp ? this.#connection(target, isLarge && !this.isBefore050() ? "bulk" : "main") : undefined;
+    const connection = isUp ? this.#connection(target, isLarge ? "bulk" : "main") : undefined;
     const onLine: LineCall | undefined = connection?.call(timeoutUs, () => end(null));
     if (onLine === undefined) this.#later(isUp ? timeoutUs : 1_000, () => end(null));
     const wayUs = target === undefined ? null : this.#delayUs(this.site, target.index);
@@ -816,8 +804,7 @@ export class SimEnvoy implements AgentPorts {
     let target: SimProcess | undefined;
     for (const address of endpoint.addresses) if (target?.isUp() !== true) target = this.#context.byAddress(address);
     if (target === undefined || !target.isUp()) return this.#unreachable(open);
-    const takesProof = (!isBefore030(this.build.release) && !target.build.isOldest) || target.provenTo.has(this);
-    if (endpoint.tlsPin !== target.config.tlsPin && !(endpoint.bolt === target.id && takesProof)) {
+    if (endpoint.tlsPin !== target.config.tlsPin && endpoint.bolt !== target.id) {
       return this.#later(1_000, () => this.#answer(open, { ok: false, why: "wrong-identity" }));
     }
     const delayUs = this.#delayUs(this.site, target.index);

@@ -287,9 +287,7 @@ export class Streams {
     if (links.current.get(peer)?.isOpen === true && theirs.current.get(dialler.id)?.isOpen === true) return true;
     this.#replace(dialler, links.current.get(peer));
     this.#replace(acceptor, theirs.current.get(dialler.id));
-    const connection: Connection = new Connection(this.#network, dialler, acceptor, (side) =>
-      this.#close(connection, side, hangs.stream),
-    );
+    const connection: Connection = new Connection(this.#network, dialler, acceptor);
     this.#open.add(connection);
     links.current.set(peer, connection);
     links.failures.delete(peer);

@@ -25,7 +25,7 @@ test("PL-10 PL-11 PL-16 PL-19 DR-1 T38 a dead bolt, its return, a reassign, a dr
   const [web1, , db1] = agents as [TrialAgent, TrialAgent, TrialAgent];
   /** Envoys that each bolt serves, as its own metrics say; null of one that is down. */
   const served = (): Promise<(number | null)[]> =>
-    Promise.all([east, west, north].map((one) => metricOf(one, 'vigo_nodes_total{state="all"}').catch(() => null)));
+    Promise.all([east, west, north].map((one) => metricOf(one, 'vigo_nodes{state="all"}').catch(() => null)));
   await expect.poll(served, timeout).toEqual([1, 2, 0]);
 
   await west.end("SIGKILL");
@@ -73,7 +73,7 @@ test("PL-26 a removed server that runs on tells its agents so, and the others ta
     await agent.enrollHere(await tokenOf(north, agent.hostname), waitTimeoutMs);
     agent.start();
   }
-  const servedBy = (server: TrialServer): Promise<number> => metricOf(server, 'vigo_nodes_total{state="all"}');
+  const servedBy = (server: TrialServer): Promise<number> => metricOf(server, 'vigo_nodes{state="all"}');
   await expect.poll(() => servedBy(west), timeout).toBe(2);
   // Only the machines in its last known fleet are taken over.
   for (const other of [east, north])
@@ -128,7 +128,7 @@ function countsOf(agents: readonly TrialAgent[], servers: readonly TrialServer[]
   const owners = agents.map((agent) => agent.status().owner?.tlsPin);
   return Promise.all(
     servers.map(async (server): Promise<[number, number]> => {
-      const served = await metricOf(server, 'vigo_nodes_total{state="all"}');
+      const served = await metricOf(server, 'vigo_nodes{state="all"}');
       return [served, owners.filter((pin) => pin === server.pin()).length];
     }),
   );

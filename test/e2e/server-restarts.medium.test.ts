@@ -18,7 +18,7 @@ test("EV-4 a server by itself takes agents of any name; it restarts, and they co
   agent.start();
   await expectStreams(east, 1);
   // The stream is open before what it asked is on disk.
-  await expect.poll(() => metricOf(east, 'vigo_nodes_total{state="all"}')).toBe(1);
+  await expect.poll(() => metricOf(east, 'vigo_nodes{state="all"}')).toBe(1);
   await east.end("SIGKILL");
   await agent.waitForLog("the connection to the bolt is lost");
   await agent.waitForLog("no answer");
@@ -74,7 +74,7 @@ test("a restarted server has its agent's stream back long before the next check-
   const east = fleet.server("east");
   const agent = await enrolledAgent(east, "web1.east.example.com");
   agent.start();
-  await expect.poll(() => metricOf(east, 'vigo_nodes_total{state="all"}')).toBe(1);
+  await expect.poll(() => metricOf(east, 'vigo_nodes{state="all"}')).toBe(1);
   await east.end();
   await fleet.start("east");
   await expectStreams(east, 1);

@@ -3,7 +3,6 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
-import { Workshop } from "../released/spanner.ts";
 import { order, Pair, statusOf, until } from "../support/pair.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli, expectRefused } from "../support/run-program.ts";
@@ -113,25 +112,6 @@ test("a fleet is switched over and back, and a lost primary replaced, with no wo
   expect(said.join()).not.toMatch(/spanner/iu);
   expect(await pair.missingRuns(standby)).toEqual([]);
   expect(await order(standby, "events --limit 200")).toContain("promoted");
-});
-
-test("RL-4 a pair stands and fails over beside a bolt of the first release", async () => {
-  using workshop = new Workshop();
-  const pair = await Pair.prepare({ mode: "spanner", agents: 3, others: ["old"] });
-  const old = pair.fleet.server("old");
-  old.start([], workshop.releasedPrograms().vigosrv);
-  await Promise.all([pair.form(), old.ready()]);
-  const { code } = expectAnswer(await pair.primary.ask("invite", {}), "invited");
-  expectAnswer(await old.ask("join", { code: code ?? "" }), "joined");
-  await until(
-    "their lists are equal",
-    async () => (await statusOf(old)).digest === (await statusOf(pair.standby)).digest,
-  );
-  await pair.kill(pair.primary);
-  await pair.promote();
-  await pair.servedBy(pair.standby, await pair.enroll(1, pair.standby));
-  const living = [(await statusOf(old)).self, (await statusOf(pair.standby)).self];
-  await until("all are served", () => pair.agents.every(({ server = "" }) => living.includes(server)));
 });
 
 test("SB-17 SB-35 hostnames and uses of tokens count as far as the copy goes; one given twice is named", async () => {

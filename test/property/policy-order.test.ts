@@ -9,7 +9,6 @@ import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 import { closureOf } from "../../src/core/roster/ancestry.ts";
 import { Knowledge } from "../../src/core/roster/policy-order.ts";
 import { draftPreface, saysNothing } from "../../src/core/roster/preface.ts";
-import { dueRestatement } from "../../src/core/roster/restatement.ts";
 import { Roster } from "../../src/core/roster/roster.ts";
 import type { RowDraft } from "../../src/core/roster/row.ts";
 import { makeRow, RosterScript } from "../support/roster-builder.ts";
@@ -67,9 +66,9 @@ class ModelBolt {
 
   /** Returns whether it has written anything. */
   restate(): boolean {
-    const due = this.isOld ? undefined : dueRestatement(this.roster, this.id);
-    if (due === undefined) return false;
-    const { row, version, tree } = due.live;
+    const live = this.roster.view().policies.at(-1);
+    if (live === undefined) return false;
+    const { row, version, tree } = live;
     this.write({ kind: "restatement", row, version, tree });
     this.write({ kind: "policy", version, tree, comment: "" });
     return true;
@@ -114,11 +113,7 @@ function play(some: Deeds, old: readonly number[], fenceable: number): { bolts: 
     else if (does === "restate") bolt.restate();
     else bolt.hear(boltAt(other), does === "hear all");
   }
-  for (let round = 0, isMoving = true; isMoving; round++) {
-    expect(round, "rounds of restatements").toBeLessThan(2);
-    for (const bolt of bolts) for (const other of bolts) bolt.hear(other, true);
-    isMoving = bolts.filter((bolt) => bolt.restate()).length > 0;
-  }
+  for (const bolt of bolts) for (const other of bolts) bolt.hear(other, true);
   return { bolts, publishes };
 }
 
@@ -127,17 +122,6 @@ function orderAt([first]: readonly ModelBolt[]): RowId[] {
 }
 
 const numRuns = sampled(300);
-
-test("PO-104 older and newer bolts end on the same bytes, and restatements are no versions", () => {
-  fc.assert(
-    fc.property(deeds, fc.uniqueArray(place, { minLength: 1, maxLength: 3 }), (some, old) => {
-      const { bolts, publishes } = play(some, old, names.length);
-      expect(new Set(bolts.map((bolt) => bolt.servedTree())).size).toBe(1);
-      expect(orderAt(bolts).toSorted()).toEqual(publishes.map(({ row }) => row).toSorted());
-    }),
-    { numRuns },
-  );
-});
 
 test("PO-7 PO-102 a version knows exactly what its bolt had, and stands above all of that", () => {
   fc.assert(

@@ -17,7 +17,7 @@ import type { ErrorCode } from "../../src/core/kernel/errors/catalog.ts";
 import { assertNever } from "../../src/core/kernel/assert.ts";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
 import { toHex } from "../../src/core/kernel/hex.ts";
-import { parseRowId, type BoltId, type RowId } from "../../src/core/kernel/id.ts";
+import { type BoltId, type RowId } from "../../src/core/kernel/id.ts";
 import type { Keyring } from "../../src/core/bolt/machine.ts";
 import { departureOf, type Departure } from "../../src/core/bolt/keyring.ts";
 import {
@@ -52,8 +52,7 @@ export interface HandshakeContext {
 }
 
 export type HandshakeResult =
-  /** `bulkTicket` is null if the other side has no bulk connections. */
-  | { readonly ok: true; readonly peer: BoltId; readonly process: string; readonly bulkTicket: Uint8Array | null }
+  | { readonly ok: true; readonly peer: BoltId; readonly process: string; readonly bulkTicket: Uint8Array }
   | {
       readonly ok: false;
       readonly why: string;
@@ -64,6 +63,8 @@ export type HandshakeResult =
     };
 
 const ticketBytes = 32;
+/** All releases up to 0.6.0 send version 1 of the hello. Only the bulk connection, of 0.5.0, tells them apart. */
+const tooOld = "One of the two bolts runs 0.4.0 or earlier. Upgrade vigosrv there; its data stays as it is.";
 
 type Done = (result: HandshakeResult) => void;
 type MessageHandler = (message: PeerMessage) => void;
@@ -99,7 +100,8 @@ export function handshakeAsDialler(
         if (pair === null || !isHelloProven(pair, "acceptor", message.value.signature, context.verifier)) {
           return done(failed("its signature is not valid for this connection"));
         }
-        const bulkTicket = message.value.bulkTicket.length === ticketBytes ? message.value.bulkTicket : null;
+        const { bulkTicket } = message.value;
+        if (bulkTicket.length !== ticketBytes) return done(failed(`VERSION_UNSUPPORTED: ${tooOld}`));
         return done({ ok: true, peer, process: toHex(pair.acceptor.process), bulkTicket });
       }
       case "refused":
@@ -193,7 +195,8 @@ function answerProof(
   }
   const departure = departureOf(peer, context.keyring());
   if (departure !== undefined) return refuseRemoved(pipe, departure);
-  const bulkTicket = hasBulk ? new Uint8Array(randomBytes(ticketBytes)) : null;
+  if (!hasBulk) return refuse(pipe, "VERSION_UNSUPPORTED", tooOld);
+  const bulkTicket = new Uint8Array(randomBytes(ticketBytes));
   sendProof(pipe, signHello(proven, "acceptor", context.self), bulkTicket);
   return { ok: true, peer, process: toHex(hellos.dialler.process), bulkTicket };
 }
@@ -241,10 +244,7 @@ export function refused(value: Refusal, verifier: Verifier): Extract<HandshakeRe
   }
 }
 
-/** The genesis tag in a refusal. Older releases send the whole genesis instead. */
 function tagIn(value: string): string | null {
-  const genesis = parseRowId(value);
-  if (genesis !== undefined) return genesisTagOf(genesis);
   return /^[0-9a-f]{8}$/u.test(value) ? value : null;
 }
 

@@ -10,7 +10,6 @@ import { boltNamed, findBolt, nameIn } from "../../../src/core/roster/names.ts";
 import { ancestryOf, fetchRow } from "../../../src/core/roster/exchange.ts";
 import { pairingOf } from "../../../src/core/roster/pairs.ts";
 import { draftPreface, saysNothing } from "../../../src/core/roster/preface.ts";
-import { dueRestatement } from "../../../src/core/roster/restatement.ts";
 import type { Roster } from "../../../src/core/roster/roster.ts";
 import type { Route, Routing } from "../../../src/core/roster/routing.ts";
 import type { RowIndex } from "../../../src/core/roster/row-index.ts";
@@ -305,7 +304,6 @@ export const conclusions: readonly (readonly [string, Reading])[] = Object.entri
     (roster, key) => inOneOrder(draftPreface(roster, key, "", [])),
     (slow, key) => inOneOrder(slow.nextPreface(key)),
   ),
-  dueRestatement: perKey(dueRestatement, ({ versions }, key) => versions.dueRestatement(key)),
   vectorOf: once(
     (roster) => vectorOf(roster),
     (slow) => ({

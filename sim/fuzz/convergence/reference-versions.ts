@@ -1,6 +1,5 @@
 /** The slow model of the order of versions (PO-7, PO-101 to PO-104). It keeps nothing from one question to the next. */
-import type { BoltId, RowId } from "../../../src/core/kernel/id.ts";
-import type { DueRestatement } from "../../../src/core/roster/restatement.ts";
+import type { RowId } from "../../../src/core/kernel/id.ts";
 import type { Body, Preface, Row } from "../../../src/core/roster/row.ts";
 import type { PublishedPolicy } from "../../../src/core/roster/view.ts";
 import { namesOf } from "./mergeable.ts";
@@ -23,20 +22,6 @@ export class ReferenceVersions {
   beside(parents: readonly RowId[]): RowId[] {
     const newestFirst = this.ordered.map(({ row }) => row).toReversed();
     return newestFirst.filter((id, at) => !this.#known([...parents, ...newestFirst.slice(0, at)], 0, false).has(id));
-  }
-
-  dueRestatement(bolt: BoltId): DueRestatement | undefined {
-    const view = this.#view;
-    const live = this.ordered.at(-1);
-    if (live === undefined || view.policies().at(-1)?.tree === live.tree) return undefined;
-    const standing = view.taken().find(({ id }) => id === live.author)?.standing;
-    if (live.author === bolt || (standing?.status === "left" && standing.successor === bolt))
-      return { live, isOwn: true };
-    const isThere = standing?.status === "member" && !view.fenced().some(([id]) => id === live.author);
-    if (isThere && this.#preface(view.row(live.row)) !== undefined) return undefined;
-    const recent = view.rows.filter(({ body }) => body.kind === "policy").slice(-20);
-    const hasReordered = (row: Row): boolean => this.#preface(row) !== undefined || this.#isRestatement(row);
-    return recent.some((row) => row.origin === bolt && hasReordered(row)) ? { live, isOwn: false } : undefined;
   }
 
   /** Before a version come those that it outranks, with all that they know, unless they know one that waits for them. */

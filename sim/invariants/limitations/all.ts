@@ -7,7 +7,6 @@ import { members } from "./members.ts";
 import { ordinary } from "./ordinary.ts";
 import { policy } from "./policy.ts";
 import { records } from "./records.ts";
-import { releases } from "./releases.ts";
 import { removals } from "./removals.ts";
 import { restores } from "./restores.ts";
 import { standbys } from "./standbys.ts";
@@ -23,7 +22,6 @@ export const limitationsBySubject = {
   standbys,
   "restores and lost data": restores,
   clones,
-  "beside an earlier release": releases,
 };
 
 type KeysOfEach<Group> = Group extends unknown ? keyof Group : never;
@@ -40,7 +38,6 @@ export const limitations: Readonly<Record<LimitationId, Limitation>> = {
   ...standbys,
   ...restores,
   ...clones,
-  ...releases,
 };
 
 /** The title as a sentence. */

@@ -69,7 +69,6 @@ export class Knowledge {
     const scene = this.#scene;
     const news = { ...what, atUs: scene.world.loop.nowUs };
     this.#lacking.set(news, new Map());
-    const areLogging = news.told.every(({ build }) => !build.isOldest);
     // A bolt that has waited for its standby answers when it has the machine's tombstone, and logs the removal then.
     const isStored = (server: SimProcess): boolean =>
       this.knows(server, news) ||
@@ -78,18 +77,14 @@ export class Knowledge {
           .saved()
           .envoys.some(({ record }) => record.envoy === news.subject && record.state.type === "removed"));
     for (const server of new Set(news.told))
-      if (
-        scene.judges("P2 a confirmed removal or revocation is stored", areLogging && canWrite(server)) &&
-        !isStored(server)
-      )
+      if (scene.judges("P2 a confirmed removal or revocation is stored", canWrite(server)) && !isStored(server))
         scene.fail("P2", server, `has confirmed ${news.text}, which is not on its disk`, "withdrawals");
     return news;
   }
 
   /** Whether the server had the news by that moment. The oldest release has no log, and is held only to what it has confirmed. */
   knows(server: SimProcess, news: News, byUs: number = this.#scene.world.loop.nowUs): boolean {
-    if (!server.build.isOldest) return Math.max(news.atUs, this.#storedUs(server, news)) <= byUs;
-    return news.told.includes(server) && news.atUs <= byUs && !this.#scene.history.hasForgotten(server, news.atUs);
+    return Math.max(news.atUs, this.#storedUs(server, news)) <= byUs;
   }
 
   isKnownToAll(news: News, byUs: number): boolean {
@@ -109,7 +104,7 @@ export class Knowledge {
     );
     const isAtAllPeers = processes.every((one) => {
       const isPeer = one !== server && !isOutside(one) && one.outline()?.phase !== "unadmitted";
-      return !one.build.isOldest && (!isPeer || this.knows(one, news, start.atUs));
+      return !isPeer || this.knows(one, news, start.atUs);
     });
     return isWithinWait && isAtAllPeers && before.some((peer) => now.includes(peer));
   }
@@ -128,7 +123,7 @@ export class Knowledge {
     const isClear = world.calm.isClear({ fromUs: nowUs, toUs: nowUs }, "links");
     if (!scene.judges("P2 members get each other's removals", isClear))
       return this.#lacking.forEach((one) => one.clear());
-    const servers = world.processes.filter((one) => !one.build.isOldest && one.genesis() !== null);
+    const servers = world.processes.filter((one) => one.genesis() !== null);
     for (const [news, lacking] of this.#lacking) {
       const holders = new Set(servers.filter((one) => this.knows(one, news)));
       for (const server of servers) {

@@ -124,7 +124,7 @@ export class TokenAnswers {
         scene.fail("P2", sent.to, "revokes a token that may not be meant", "orders");
     }
     if (answer.type !== "refused") return;
-    if (answer.refusal.code === "STORAGE_READONLY" && sent.to.status()?.storeFailed === null && !sent.to.build.isOldest)
+    if (answer.refusal.code === "STORAGE_READONLY" && sent.to.status()?.storeFailed === null)
       scene.fail("P2", sent.to, "refuses to revoke a token because another bolt cannot write");
     if (answer.refusal.code !== "VOUCHER_UNKNOWN") return;
     const isOpen = asked.terms !== null && asked.terms.expiresMs > clocks.latestOfAllMs();

@@ -102,14 +102,13 @@ export class Tokens {
   #toldOf(sent: SentRequest, unheard: readonly string[]): SimProcess[] {
     const { scene } = this.#truth;
     const { to } = sent;
-    if (to.build.isOldest) return [to];
     const unnamed = to.status()?.bolts.find(({ id, name, linkUp, marks }) => {
       const isMember = id !== to.id && !marks.includes("orphaned");
       return isMember && linkUp === false && !unheard.includes(name) && this.#unlinked.get(sent)?.includes(id) === true;
     });
     if (unnamed !== undefined)
       scene.fail("P6", to, `revokes a token, and does not say that ${unnamed.name} was not told`);
-    return [to, ...askedBy(scene, sent, unheard).filter((one) => one !== to && !one.build.isOldest)];
+    return [to, ...askedBy(scene, sent, unheard).filter((one) => one !== to)];
   }
 
   /** A request that is given up for one with another token may have been carried out all the same. */

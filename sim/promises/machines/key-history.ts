@@ -66,8 +66,6 @@ export interface FactsPeriod {
   readonly session: Session;
   readonly epoch: number;
   readonly fromUs: number;
-  /** Agent or bolt is of a release without facts. */
-  readonly isEarlier: boolean;
   /** When the bolt has to have the facts; Infinity until then. */
   settledUs: number;
   /** The check-ins that count toward that. */
@@ -200,17 +198,9 @@ export class KeyHistory {
   #noteFacts(sender: SimEnvoy, session: Session, nowUs: number): void {
     const { server, epoch } = session;
     const facts = sender.facts();
-    const isEarlier = sender.build.isOldest || server.build.isOldest;
     let period = this.periods.at(-1);
-    if (
-      period?.facts !== facts ||
-      period.session !== session ||
-      period.epoch !== epoch ||
-      period.isEarlier !== isEarlier
-    )
-      this.periods.push(
-        (period = { facts, session, epoch, fromUs: nowUs, isEarlier, settledUs: Infinity, checkIns: 0 }),
-      );
+    if (period?.facts !== facts || period.session !== session || period.epoch !== epoch)
+      this.periods.push((period = { facts, session, epoch, fromUs: nowUs, settledUs: Infinity, checkIns: 0 }));
     const mayWait = this.periods.length > 4 && nowUs <= period.fromUs + 3 * session.longestUs;
     if (!mayWait && ++period.checkIns === 2) period.settledUs = nowUs;
   }

@@ -11,7 +11,6 @@ import { closedBy, invitesNamed, usesOf } from "./invites.ts";
 import type { MemberList, Seat } from "./member-list.ts";
 import { activeRestClaims, overlaps } from "./owners.ts";
 import { rejects, reportOf, stateOf, type BoltView } from "./bolt-views.ts";
-import { lacksRest } from "../../world/release-names.ts";
 
 export type Bars = Partial<Record<ErrorCode, boolean | undefined>>;
 type Request<Type extends AdminRequest["type"]> = Extract<AdminRequest, { type: Type }>;
@@ -138,12 +137,7 @@ function claimBars({ patterns, takesRest, isClaimEdited }: Request<"reconfigure"
     isClaimEdited === false || (own !== undefined && list.rows.get(own.admittedBy)?.body.kind === "leave");
   const isTaking = takesRest === true && own?.restSince === null;
   const isOverlap = overlaps(here, fresh, server.id) || (isTaking && activeRestClaims(here).length > 0);
-  const isBesideOlder = here.status.bolts.some(
-    ({ version, marks }) => lacksRest(version ?? "") && !marks.includes("fenced") && !marks.includes("this bolt"),
-  );
-  const isTooOld = isTaking && isBesideOlder;
   return {
-    BOLT_TOO_OLD: isTooOld && mayKeep ? undefined : isTooOld,
     CLAIM_INVALID:
       !patterns.every(isValidPattern) || (patterns.join().length > 14_000 ? undefined : patterns.length > 64),
     PATTERN_OVERLAP: isOverlap && mayKeep ? undefined : isOverlap,

@@ -4,7 +4,6 @@
  */
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { BoltReport, StatusReport } from "../../../src/core/protocol/status.ts";
-import type { Row } from "../../../src/core/roster/row.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SimWorld } from "../../world/world.ts";
 import { MemberList } from "./member-list.ts";
@@ -39,12 +38,11 @@ export class BoltViews {
     const status = server !== undefined && this.isSmallWorld() ? server.status() : null;
     if (server === undefined || status === null || status.digest === null || status.rows > largest.rows) return null;
     // A digest leaves out the rows that do not count, and servers may hold different ones.
-    const knowsRest = !server.isBefore050();
-    const key = `${knowsRest} ${status.digest} ${status.rows} ${status.undone.map(({ row }) => row).join()}`;
+    const key = `${status.digest} ${status.rows} ${status.undone.map(({ row }) => row).join()}`;
     if (!this.#lists.has(key)) {
       const { rows } = server.disk.saved();
       if (rows.length !== status.rows) return null;
-      this.#lists.set(key, MemberList.of(rows.map(({ message }) => (knowsRest ? message : withoutRest(message)))));
+      this.#lists.set(key, MemberList.of(rows.map(({ message }) => message)));
     }
     const list = this.#lists.get(key) ?? null;
     if (list === null) return null;
@@ -115,9 +113,4 @@ export function differences<Shown extends object>(
       ? []
       : `${what} has the wrong ${field}: ${said}, not ${JSON.stringify(value)}`;
   });
-}
-
-/** An earlier release keeps a claim to the rest as a row without effect. */
-function withoutRest(row: Row): Row {
-  return row.body.kind === "rest" ? { ...row, body: { kind: "inert", code: 25, why: "" } } : row;
 }

@@ -23,7 +23,7 @@ export function isPretext({ world }: Scene, source: BoltView, to: BoltId, why: s
 export function absenceJudge(scene: Scene, views: BoltViews): Judge {
   const { world } = scene;
   const isAtHand = (a: SimProcess, b: SimProcess): boolean =>
-    [a, b].every(({ build, config }) => !build.isOldest && config.policyAccept === null) && areInTouch(world, a, b);
+    [a, b].every(({ config }) => config.policyAccept === null) && areInTouch(world, a, b);
   const atHand = new WeakMap<SentRequest, readonly SimProcess[]>();
   return {
     onRequest(sent) {

@@ -43,7 +43,7 @@ export class HeldAgents implements Judge {
 
   onAgent(envoy: SimEnvoy, act: AgentAct, message?: AgentRequest | AgentReply): void {
     const isCopy = act === "starts" && !this.#known.has(envoy);
-    if (act === "is restored" || isCopy || envoy.build.isOldest || envoy.installed.isOldest) this.#unjudged.add(envoy);
+    if (act === "is restored" || isCopy) this.#unjudged.add(envoy);
     const known = this.#of(envoy);
     if (this.#unjudged.has(envoy)) return;
     const { nowUs } = this.#scene.world.loop;

@@ -39,8 +39,7 @@ export class PausedBolts implements Judge {
       const why = this.#whyWrong(by, id, envoy, hostname);
       if (why !== null) this.#fail(by, `tells ${hostname} of a ${kind} ${why}`);
     }
-    // The oldest release knows no holds.
-    if (!by.build.isOldest) this.#judgeReleases(by, request, reply);
+    this.#judgeReleases(by, request, reply);
   }
 
   /** The bolt follows each pause that binds it. */

@@ -10,7 +10,6 @@ import type { Scene } from "../judge.ts";
 import { fingerprintFor } from "../policy/catalog-twin.ts";
 import type { Publications } from "../policy/publications.ts";
 import { ordersFor, type Begun } from "./orders.ts";
-import { isBefore030 } from "../../world/release-names.ts";
 
 /** A bolt may take so many check-in intervals to read the version after its start. */
 const timeoutCheckins = 2;
@@ -47,8 +46,7 @@ export class FrozenNewcomers {
     const isHeld = request.holds !== undefined || reply.pauses?.pauses.some(({ kind }) => kind !== "freeze") === true;
     // A stamp may be of a later version, and so may a pin of authors.
     const mayBeAhead = request.mark !== "" || this.#publications.hasAuthors();
-    const isOwed =
-      !isHeld && !mayBeAhead && !catalogs.includes("") && [by, envoy].every(({ build }) => !isBefore030(build.release));
+    const isOwed = !isHeld && !mayBeAhead && !catalogs.includes("");
     if (!isOwed || this.#isExplained(by, freezes)) return void this.#waiting.delete(envoy);
     const life = `${by.index} ${by.epoch()}`;
     const waiting = this.#waiting.get(envoy);

@@ -39,7 +39,7 @@ export function pausesShownJudge(scene: Scene, orders: Orders, ownHolds: OwnHold
       const [own] = envoy.holdFiles.own?.pauses ?? [];
       const home = serverOf(scene, envoy);
       // The hold is lifted, nobody serves the machine, or its bolt knows no holds.
-      if (own === undefined || home === undefined || home.build.isOldest) continue;
+      if (own === undefined || home === undefined) continue;
       const lasts = untilMs > home.wallMs() + leastLeftMs;
       if (lasts && areFellows(server, home, audit) && !listed.has(own.id))
         scene.fail("P10", server, `does not list the own hold of ${envoy.hostname}`);
@@ -49,8 +49,7 @@ export function pausesShownJudge(scene: Scene, orders: Orders, ownHolds: OwnHold
   return {
     audit(audit) {
       if (spareUs(audit) < quietIntervals * scene.scenario.bolts.checkin) return;
-      // The oldest release has no such list.
-      for (const server of audit.running.filter(({ build }) => !build.isOldest).slice(0, askedMax)) {
+      for (const server of audit.running.slice(0, askedMax)) {
         const answer = audit.ask(server, { type: "pauses" });
         if (answer?.type !== "pauses") continue;
         const listed = new Set(answer.pauses.map(({ id }) => id));

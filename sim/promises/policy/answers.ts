@@ -347,8 +347,7 @@ export class Answers implements Judge {
     const { all, servedBefore } = this.#publications;
     const row = servedBefore.get(sent)?.row ?? null;
     const liveUs = all.find(({ answer }) => answer?.row === row)?.sent.answeredUs ?? null;
-    if (row === null || liveUs === null || sent.to.build.isOldest || sent.to.status()?.policy?.row !== row)
-      return false;
+    if (row === null || liveUs === null || sent.to.status()?.policy?.row !== row) return false;
     const isLater = (bolt: string): boolean =>
       fences.every(
         ({ answer, sentUs }) => sentUs > liveUs || (answer !== null && "target" in answer && answer.target !== bolt),
@@ -367,12 +366,7 @@ export class Answers implements Judge {
   #isSettledHere(sent: SentRequest, fences: readonly SentRequest[]): boolean {
     const row = this.#publications.servedBefore.get(sent)?.row;
     const live = this.#publications.all.find(({ answer }) => answer?.row === row);
-    return (
-      fences.length === 1 &&
-      live !== undefined &&
-      live.fenced.length > 0 &&
-      this.#scene.history.leavesUnconfirmed === null
-    );
+    return fences.length === 1 && live !== undefined && live.fenced.length > 0;
   }
 
   #isAsPreviewed(sent: SentRequest, after: string | undefined): boolean {

@@ -234,15 +234,6 @@ export class Applied implements Judge {
       )
         return;
     }
-    const isRefounded =
-      from.spanner !== to.spanner && to.by.build.isOldest && publications.contentOf(from.served.tree)?.plan;
-    if (
-      !this.#scene.judges("P3 the oldest release has founded no spanner", !isRefounded, "downgraded-server-founds", [
-        to.by,
-        envoy,
-      ])
-    )
-      return;
     const promise = [from, to].some(({ served }) => publications.contentOf(served.tree)?.plan) ? "R4" : "P3";
     this.#scene.fail(
       promise,

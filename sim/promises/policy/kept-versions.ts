@@ -30,11 +30,6 @@ export class KeptVersions implements Judge {
   check(): void {
     const { processes, loop } = this.#scene.world;
     for (const server of processes) {
-      // An earlier release drops the further versions.
-      if (server.isBefore050()) {
-        this.#served.delete(server);
-        continue;
-      }
       const live = server.outline()?.policy;
       if (keepAt(server) === keptVersions && live?.row !== null) continue;
       const content = live && this.#publications.contentOf(live.tree);

@@ -14,7 +14,6 @@ import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin
 import type { Published } from "../../../src/core/protocol/policy.ts";
 import type { ServedPolicy } from "../../../src/core/protocol/status.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { isBefore030 } from "../../world/release-names.ts";
 import type { SentRequest } from "../../invariants/oracle.ts";
 import { outcomeOf } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
@@ -355,8 +354,7 @@ export function bytesOf(
 ): Uint8Array {
   const content = staging === "staged" ? decodePolicy(policy) : null;
   if (content === null || content instanceof Malformed || content.signing || content.plan) return policy;
-  const tolerate = isBefore030(build.release) ? ({ unit: "machines", amount: 0 } as const) : defaultPlan.tolerate;
-  return encodePolicy({ ...content, plan: { ...defaultPlan, tolerate } });
+  return encodePolicy({ ...content, plan: defaultPlan });
 }
 
 function withPast(one: Publication): Publication[] {

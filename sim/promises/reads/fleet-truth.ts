@@ -7,7 +7,6 @@ import type { Reachability } from "../../../src/core/fleet-model/fleet-row.ts";
 import { isSamePlacement } from "../../../src/core/fleet-model/placement.ts";
 import type { AppliedRun, Drift, EnvoyStatus, Run } from "../../../src/core/fleet-model/run.ts";
 import type { EnvoyFilter, EnvoyReport } from "../../../src/core/protocol/envoys.ts";
-import { earlierReleaseOf } from "../../scenario/releases.ts";
 import { epochMs } from "../../world/clock.ts";
 import type { SentRequest } from "../../invariants/oracle.ts";
 import { outcomeOf } from "../history.ts";
@@ -220,7 +219,7 @@ function hasSpread({ scene, calm }: Evidence, { to, sentUs, answeredUs }: SentRe
   const isAmongAll = scene.world.processes.every((one) => (one.genesis() ?? status?.genesis) === status?.genesis);
   const hadTime = (answeredUs ?? Infinity) + 8 * calm.heartbeatUs < atUs;
   const isCalm = calm.holds({ fromUs: atUs, toUs: Infinity }, "members");
-  return isKept && isAmongAll && hadTime && isCalm && earlierReleaseOf(scene.scenario) !== "ab8d57b0";
+  return isKept && isAmongAll && hadTime && isCalm;
 }
 
 /** The orders that have taken the machine out by the end of the span, or may have. */

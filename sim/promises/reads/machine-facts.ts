@@ -8,8 +8,6 @@ import { factNames, factsFrom, type Facts } from "../../../src/core/policy/facts
 import type { Scene } from "../judge.ts";
 import type { FactsPeriod, KeyHistory, Session } from "../machines/key-history.ts";
 import type { Span, Calm } from "../../world/calm.ts";
-import { earlierReleaseOf } from "../../scenario/releases.ts";
-import { isHostFact } from "../../../src/core/fleet-model/packed-facts.ts";
 
 /** The faults that lose nothing which a bolt has stored. */
 const lossy =
@@ -23,7 +21,7 @@ export function sureFacts(
   span: Span,
 ): Facts | undefined {
   const last = periods.findLast(({ fromUs }) => fromUs <= span.toUs);
-  if (last?.session !== session || last.isEarlier) return undefined;
+  if (last?.session !== session) return undefined;
   const spreadUs = 6 * calm.heartbeatUs;
   const isSettled = (period: FactsPeriod): boolean =>
     period.session === session && period.facts === last.facts && period.settledUs + spreadUs < span.fromUs;
@@ -45,11 +43,8 @@ export function shownFacts({ facts }: EnvoyReport): Facts | null {
   return facts === undefined ? null : factsFrom((name) => [facts[name] ?? "unknown"].flat().join(" "));
 }
 
-/** Agents and bolts of 0.2.0 lack the later facts. Where they have run, those may be unknown, but not wrong. */
-export function isShownAs(had: Facts, shown: Facts | null, { scenario }: Scene): boolean {
-  const lacksHost =
-    earlierReleaseOf(scenario) === "0.2.0" && shown?.address === "unknown" && shown.nodename === "unknown";
-  return factNames.every((name) => had[name] === shown?.[name] || (lacksHost && isHostFact(name)));
+export function isShownAs(had: Facts, shown: Facts | null, _scene: Scene): boolean {
+  return factNames.every((name) => had[name] === shown?.[name]);
 }
 
 /** Whether facts fit a filter; undefined for conditions beyond those that are judged here. Null stands for no facts. */

@@ -13,7 +13,6 @@ import { areUnclaimed, knowNoMember, nameFewBolts } from "./growth-causes.ts";
 import { enrolledAs, type Spanner } from "./spanner.ts";
 import type { StatusReport } from "../../../src/core/protocol/status.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
-import { lacksRest } from "../../world/release-names.ts";
 
 interface Warning {
   readonly spanner: Spanner;
@@ -57,11 +56,6 @@ function hasTwoHistories({ scene }: Spanner, bolt: string | undefined): boolean 
 /** That explains neither a bolt that is still declared dead, nor an orphaned one. */
 const hasRunTwice: Cause = ({ spanner, finding }) =>
   finding.title?.endsWith(" twice") === true && hasTwoHistories(spanner, finding.bolt);
-
-/** Only an upgrade ends that warning. */
-const isTooOld: Cause = ({ spanner, finding }) =>
-  finding.title?.endsWith(" is too old for the rest") === true &&
-  spanner.members.some(({ id, config }) => id === finding.bolt && lacksRest(config.softwareVersion));
 
 /** One finding stands for all conflicts and alarms, so each needs a cause of its own. */
 const explainsRoster: Cause = ({ spanner, server, status: { contested, alarms, foreign } }) => {
@@ -148,9 +142,6 @@ const lackTokens: Cause = ({ spanner: { scene }, server, status, finding }) => {
   );
 };
 
-const hasOldStandby: Cause = ({ spanner, server, finding }) =>
-  finding.count === undefined && server.hasOldStandby(spanner.scene.world.processes);
-
 /** Accepting the loss does not delete a damaged run. */
 const hasDamagedRun: Cause = ({ spanner, server }) =>
   spanner.scene.history.events.some(
@@ -172,7 +163,7 @@ const hasChoosyPeer: Cause = ({ spanner }) => spanner.members.some(({ config }) 
 /** Each kind of check, by the name under which it is counted. */
 const causes: Readonly<Record<string, readonly [check: RegExp, ...Cause[]]>> = {
   peer: [/^(?:peer|drain of|disk of) /u, isGone],
-  bolt: [/^bolt /u, isGone, hasRunTwice, isTooOld],
+  bolt: [/^bolt /u, isGone, hasRunTwice],
   isolation: [/^(?:isolation|removals)$/u, isAlone],
   multicast: [/^multicast$/u, hearsNoMulticast],
   roster: [/^roster$/u, explainsRoster],
@@ -188,7 +179,7 @@ const causes: Readonly<Record<string, readonly [check: RegExp, ...Cause[]]>> = {
   owners: [/^owners$/u, areUnclaimed],
   "token addresses": [/^token addresses$/u, nameFewBolts],
   "machine addresses": [/^machine addresses$/u, knowNoMember],
-  "ephemeral machines": [/^ephemeral machines$/u, haveVanished, hasOldStandby],
+  "ephemeral machines": [/^ephemeral machines$/u, haveVanished],
   "failed machines": [/^failed machines$/u, haveFailedAndGone],
   "run history": [/^run history$/u, hasDamagedRun],
   "policy coverage": [/^policy coverage$/u, hasChoosyPeer],

@@ -37,7 +37,7 @@ export function afterRestoreJudge(scene: Scene, environment: Environment): Rollo
   return {
     onInput(server, input, effects) {
       const rewind = history.rewinds.findLast((one) => one.server === server);
-      if (rewind === undefined || rewind.signEpoch !== undefined || server.isBefore050()) return;
+      if (rewind === undefined || rewind.signEpoch !== undefined) return;
       const isOwnRow = (write: Write): boolean => write.type === "row" && write.row.message.origin === server.id;
       const hasSign =
         input.type === "start"

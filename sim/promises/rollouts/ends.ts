@@ -8,7 +8,6 @@ import type { MachineHistory } from "../machines/machine-history.ts";
 import type { Delivery } from "../machines/run-series.ts";
 import { bakeShare, type Rollout } from "./rollout.ts";
 import type { RolloutJudge, Rollouts, RolloutView } from "./rollouts.ts";
-import { isBefore030 } from "../../world/release-names.ts";
 import { haltCauseOf } from "../../../src/core/protocol/halt-cause.ts";
 
 export class RolloutEnds implements RolloutJudge {
@@ -76,9 +75,7 @@ export class RolloutEnds implements RolloutJudge {
     const isFenced = server.status()?.bolts.some(({ marks }) => marks.includes("fenced")) !== false;
     const isOut =
       isFenced || rollout.mayBeLeftOut(server) || rollout.mayBePaused(machine) || machine.envoy.wasPausedLately();
-    const areAlike = world.processes.every(
-      ({ build, config }) => !isBefore030(build.release) && config.policyAccept === null,
-    );
+    const areAlike = world.processes.every(({ config }) => config.policyAccept === null);
     const isSteady = machine.steadyUs() >= world.loop.nowUs - sinceUs;
     const isClear = world.calm.clearForUs("links") >= world.loop.nowUs - sinceUs;
     return this.#scene.judges(

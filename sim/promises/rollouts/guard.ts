@@ -165,7 +165,7 @@ export class Guards implements Judge {
     const served = by.servedPolicy();
     const isKnown =
       served !== null && (served.plan !== undefined || fingerprintFor(served, machine.hostname) === given);
-    spell.mayBeOver = reply.type === "policy" || isKnown || by.build.isOldest;
+    spell.mayBeOver = reply.type === "policy" || isKnown;
   }
 
   onRun(envoy: SimEnvoy, run: AppliedRun): void {
@@ -332,7 +332,7 @@ export class Guards implements Judge {
       ({ isSigned, sent }, at, all) =>
         isSigned && all[at - 1]?.isSigned !== true && sent.sentUs > sinceUs - 2 * signedPauseUs,
     );
-    return !mayBeOver && !hasNewAuthors && !envoy.build.isOldest && !envoy.isSlow() && this.#isPlain(machine);
+    return !mayBeOver && !hasNewAuthors && !envoy.isSlow() && this.#isPlain(machine);
   }
 
   /** Whether the agent's disk has all that it wrote there. */

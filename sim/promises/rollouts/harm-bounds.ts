@@ -10,7 +10,6 @@ import type { Disturbance } from "../../world/calm.ts";
 import type { AgentAct } from "../../world/context.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { isBefore030 } from "../../world/release-names.ts";
 import type { Scene } from "../judge.ts";
 import type { MachineHistory } from "../machines/machine-history.ts";
 import { HarmBound } from "./harm-bound.ts";
@@ -64,7 +63,7 @@ export class HarmBounds implements RolloutJudge {
     if (brief === undefined || rollout.changes(machine) !== true || rollout.isFirstBoot(machine)) return;
     const oldFailures = rollout.oldFailuresOf(machine, machine.steadyUs());
     const isFirst = !machine.isConfused && machine.runSeries.every((one) => one.fingerprint !== fingerprint);
-    const isKnown = isFirst && oldFailures !== null && !isBefore030(server.build.release);
+    const isKnown = isFirst && oldFailures !== null;
     if (this.#scene.judges("R1 a machine that gets a version counts against its budgets", isKnown) && isKnown)
       this.#open.set(
         machine.envoy.id,
@@ -125,7 +124,7 @@ export class HarmBounds implements RolloutJudge {
       if (harmBound.server !== server) continue;
       const isStored = (harmBound.state === "well" || harmBound.state === "pending") && harmBound.sinceUs < storedUs;
       const isKept = isStored && !history.hasRewoundSince(harmBound.givenUs, [server]);
-      if (isKept && !isBefore030(server.build.release)) harmBound.onRestart();
+      if (isKept) harmBound.onRestart();
       else this.#open.delete(id);
     }
   }

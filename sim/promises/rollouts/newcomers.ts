@@ -3,7 +3,6 @@
  * substitute (R1).
  */
 import type { SimProcess } from "../../world/process.ts";
-import { isBefore030 } from "../../world/release-names.ts";
 import type { Scene } from "../judge.ts";
 import type { Rollout } from "./rollout.ts";
 import type { RolloutJudge } from "./rollouts.ts";
@@ -31,7 +30,7 @@ export function newcomersJudge(scene: Scene): RolloutJudge {
         firstPlacement.generation === envoy.placement()?.generation &&
         envoy.departures.forgottenUs() < bornUs;
       const isSeen = bornUs > (shown.get(server)?.sinceUs ?? Infinity) + sortedUs;
-      const isDue = hasStayed && isSeen && !isBefore030(server.build.release);
+      const isDue = hasStayed && isSeen;
       if (scene.judges("R1 a newcomer goes with the last wave", isDue) && brief.wave < rollout.lastWave)
         scene.fail("R1", server, `gives ${rollout.name} to the newcomer ${hostname} in wave ${brief.wave}`);
     },

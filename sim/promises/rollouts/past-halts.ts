@@ -38,7 +38,7 @@ export class PastHalts implements Judge {
     if (request.type !== "config-publish" || request.stacks !== "checked" || request.dryRun) return;
     const served = this.#publications.servedBefore.get(sent);
     const halted = served && this.#rollouts.of(served);
-    if (!halted || request.sent === "proposal" || to.build.isOldest) return;
+    if (!halted || request.sent === "proposal") return;
     const isOvertaken = this.#publications.all.some(
       (one) => one.sent !== sent && (one.sent.answeredUs ?? Infinity) > halted.startedUs && one.tree !== served.tree,
     );

@@ -14,7 +14,6 @@ import { bakeUsOf, budgetOf, stated, waveOf } from "./plan-twin.ts";
 import { ordersFor } from "../pauses/orders.ts";
 import { wholeRun } from "../../../src/core/fleet-model/run-series.ts";
 import type { Suffered } from "../../world/harms.ts";
-import { isBefore030 } from "../../world/release-names.ts";
 
 /** Statuses are read once a second, so a bolt may have had a halt for so long before it was seen there. */
 const unseenUs = 1_100_000;
@@ -190,8 +189,7 @@ export class Rollout {
     const { service } = machine;
     if (before === undefined || !series?.delivery || service === null || !this.#isBefore(machine, before)) return false;
     const isSeen = service.sinceUs < series.delivery.atUs - 2 * this.#scene.scenario.bolts.checkin;
-    if (!isSeen || isBefore030(service.by.build.release) || before.everFailed.has(wholeRun) || machine.hasRefused)
-      return false;
+    if (!isSeen || before.everFailed.has(wholeRun) || machine.hasRefused) return false;
     return kind === "cuts-off" || (series.failing.has(shownIn) && !before.everFailed.has(shownIn));
   }
 

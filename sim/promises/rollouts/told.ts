@@ -116,7 +116,7 @@ export class Told implements RolloutJudge {
     const changed = all.filter((machine) => rollout.changes(machine) === true);
     const { processes } = this.#scene.world;
     // A bolt of the earlier release cannot read a plan, and one that was admitted may have failed to store that.
-    const isUnable = (one: SimProcess): boolean => one.build.isOldest || one.outline()?.phase === "unadmitted";
+    const isUnable = (one: SimProcess): boolean => one.outline()?.phase === "unadmitted";
     const wronged = preview.leftOut.filter((name) => !processes.some((one) => one.name === name && isUnable(one)));
     if (wronged.length > 0 && processes.every((one) => one.isUp()))
       return fail("P2", `leaves out ${wronged.join(", ")} without a cause`);
@@ -142,9 +142,7 @@ export class Told implements RolloutJudge {
     const catalogsOf = (one: MachineHistory): string =>
       `${fingerprintFor(base, one.hostname)} ${rollout.fingerprintFor(one)}`;
     const isCanary = ({ hostname }: MachineHistory): boolean => rollout.canaries.includes(hostname);
-    const spare = changed.filter(
-      (one) => !isCanary(one) && isFit(one) && !rollout.mayBePaused(one) && !one.envoy.build.isOldest,
-    );
+    const spare = changed.filter((one) => !isCanary(one) && isFit(one) && !rollout.mayBePaused(one));
     for (const sick of changed.filter((one) => isCanary(one) && rollout.wasFailing(one) === true && !mayBeHurt(one))) {
       const better = spare.find((one) => catalogsOf(one) === catalogsOf(sick));
       if (better !== undefined && preview.leftOut.length === 0)

@@ -95,9 +95,7 @@ function mayHaveOverrunLog(primary: SimProcess): boolean {
 function judgeLag(look: Look, standby: SimProcess): void {
   const { server, environment, history } = look;
   const offUs = standby.isUp() && !standby.isPaused() ? 0 : environment.unchangedUs(standby);
-  // The earlier release takes the lag from its wall clock.
-  const steadyUs = server.build.isOldest ? environment.clocksSteadyUs() - 31_000_000 : Infinity;
-  const spanUs = Math.min(offUs, environment.unchangedUs(server), steadyUs);
+  const spanUs = Math.min(offUs, environment.unchangedUs(server));
   if (spanUs < lagUs) return;
   const isBehind = history.requests.some((sent) => {
     const agoUs = environment.nowUs - (sent.answeredUs ?? Infinity);
@@ -144,7 +142,7 @@ function judgeAge(look: Look, { name, bolt, copy, state }: PrimaryReport): void 
   const { server, environment } = look;
   const ageMs = copy?.ageMs ?? null;
   const hasOddClock = environment.struck.excuses("clock", [server, { id: bolt ?? server.id }]);
-  if (bolt === null || ageMs === null || (hasOddClock && server.build.isOldest)) return;
+  if (bolt === null || ageMs === null) return;
   const [primary, ...twins] = environment.withKey(bolt);
   if (primary === undefined || twins.length > 0) return;
   const skewMs = Math.abs(primary.clock.wallMs(environment.nowUs) - server.clock.wallMs(environment.nowUs));
@@ -166,7 +164,7 @@ function judgeAge(look: Look, { name, bolt, copy, state }: PrimaryReport): void 
     environment.fellowOf(server, bolt) !== null &&
     !mayHaveOverrunLog(primary);
   // A stamp of the primary makes the copy look older if the clocks differed. No clock makes it look younger.
-  const leastUs = offUs * (1 - server.clock.slowness) - (server.build.isOldest ? slackUs : lateUs);
+  const leastUs = offUs * (1 - server.clock.slowness) - lateUs;
   const isTrue = 1_000 * ageMs >= leastUs && (!isHealthy || hasOddClock || 1_000 * ageMs <= slackUs);
   look.expect(isTrue, () => `shows the copy of ${name}, which has been off for ${offUs / 1e6} s, as ${ageMs} ms old`);
 }

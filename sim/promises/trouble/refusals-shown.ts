@@ -9,7 +9,6 @@ import { isHostname } from "../../../src/core/pattern/hostname.ts";
 import { newcomerLimits } from "../../../src/core/protocol/newcomers.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { expectCheck, expectNoCheck, type Look } from "./look.ts";
-import { isBefore030 } from "../../world/release-names.ts";
 
 /** The attempts under one hostname that one process of a bolt has turned away. */
 interface TurnedAway {
@@ -82,7 +81,7 @@ export class RefusalsShown {
       const isHeard =
         by === server ||
         (environment.fellowOf(server, by.id)?.peer === by && environment.withKey(server.id).length === 1);
-      if (isDue && isKept && isHeard && [by, server].every(({ build }) => !isBefore030(build.release)))
+      if (isDue && isKept && isHeard)
         look.expect(shown.includes(hostname), () => `does not show that ${by.name} refuses ${hostname}`);
     }
   }

@@ -11,7 +11,6 @@ import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin
 import type { DiskImage } from "../../world/disk.ts";
 import { checksOf } from "../../world/doctor.ts";
 import type { SimProcess } from "../../world/process.ts";
-import { isBefore030 } from "../../world/release-names.ts";
 import type { SentRequest } from "../../invariants/oracle.ts";
 import { isDryRun, outcomeOf, type Rewind } from "../history.ts";
 import type { Judge, Scene } from "../judge.ts";
@@ -28,10 +27,8 @@ const clockShare = 0.88;
 const lookEvery = 7;
 
 /** Whether the server's disk has this machine only from the fleet that its peers remembered, and so without a signature. */
-export function hasGotBack({ build, disk }: SimProcess, envoy: EnvoyId): boolean {
-  const entry = isBefore030(build.release)
-    ? undefined
-    : disk.saved().envoys.find(({ record }) => record.envoy === envoy);
+export function hasGotBack({ disk }: SimProcess, envoy: EnvoyId): boolean {
+  const entry = disk.saved().envoys.find(({ record }) => record.envoy === envoy);
   return (
     entry?.record.state.type === "granted" &&
     entry.record.state.how === "enrolled" &&
@@ -114,8 +111,7 @@ export class Restores implements Judge {
     const spanUs = catchUpUs ?? Math.min(staleAfterUs ?? staleIntervals * tier1Us, waitMaxUs);
     this.#waits.set(server, { fromUs: this.#scene.world.loop.nowUs, spanUs });
     if (rewind === undefined) return;
-    if (isBefore030(server.build.release)) rewind.isTold = false;
-    else if (boot.restored !== undefined && rewind.isTold === undefined) {
+    if (boot.restored !== undefined && rewind.isTold === undefined) {
       rewind.isTold = rewind.isBehind = true;
       this.#open.set(server, { rewind, count: server.disk.restores, lacking: new Map(), hasUrgentOrder: false });
     }
@@ -158,7 +154,7 @@ export class Restores implements Judge {
     const held = server.disk.saved().envoys.flatMap(({ record }) => (record.state.type === "held" ? record.envoy : []));
     return this.#scene.world.envoys.find(({ id, hostname, work, build }) => {
       const isOther = (work?.policy?.catalog?.fingerprint ?? null) !== fingerprintFor(server.servedPolicy(), hostname);
-      return held.includes(id) && !build.isOldest && isOther && (work?.policy?.version ?? 0) > served.version;
+      return held.includes(id) && isOther && (work?.policy?.version ?? 0) > served.version;
     })?.hostname;
   }
 

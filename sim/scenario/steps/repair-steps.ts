@@ -100,8 +100,7 @@ function bringBack(
   simulator: Simulator,
 ): void {
   const lists = (one: SimProcess): boolean => one.status()?.bolts.some(({ id }) => id === server.id) === true;
-  // A bolt of an earlier release lets no member join again.
-  const sponsors = members.filter(lists).sort((a, b) => Number(a.build.isOldest) - Number(b.build.isOldest));
+  const sponsors = members.filter(lists);
   const [first] = members;
   const found = (): void =>
     simulator.give(server.name, undefined, { request: { type: "init", dryRun: false }, command: [] });

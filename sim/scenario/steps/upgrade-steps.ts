@@ -6,14 +6,13 @@ import { sha256Hex } from "../../../src/core/kernel/digest.ts";
 import { after, type Micros } from "../../../src/core/kernel/time.ts";
 import { parseHostname } from "../../../src/core/pattern/hostname.ts";
 import type { Signing } from "../../../src/core/policy/signing.ts";
-import { earlierField, oldestRelease, type ReleaseName } from "../../world/release-names.ts";
+import { earlierField, lastRelease, type ReleaseName } from "../../world/release-names.ts";
 import { AgentInstallation, archiveOf, upgradeFates } from "../../world/agent-upgrade.ts";
 import { authorsOf } from "../../world/authors.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import { name, names, span } from "../fields.ts";
 import type { Simulator } from "./operator.ts";
 import { hosts, on, simulatedStep } from "./step.ts";
-import { spelled } from "../spellings.ts";
 
 const notReal = "Real processes all run one version.";
 const version = z
@@ -94,10 +93,10 @@ export const upgradeSteps = [
     about: "Servers and agents go back to an earlier release, on the same data.",
     fields: {
       ...installing,
-      release: earlierField.optional().describe(`The release; ${spelled("release", oldestRelease)} unless given.`),
+      release: earlierField.optional().describe(`The release; ${lastRelease} unless given.`),
     },
     notReal,
-    play: (step, simulator) => install(step.release ?? oldestRelease, step, simulator),
+    play: (step, simulator) => install(step.release ?? lastRelease, step, simulator),
   }),
   simulatedStep("list-upgrades", {
     about: "Somebody asks how the upgrades of a bolt's agents have gone.",

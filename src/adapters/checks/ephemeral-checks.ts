@@ -7,7 +7,7 @@ const tokensNamed = 3;
 
 export function ephemeralFindings(report: EphemeralReport | null = null): Finding[] {
   if (report === null) return [];
-  const { vanished, oldStandby } = report;
+  const { vanished } = report;
   if (vanished.length > 0) {
     const parts = vanished
       .slice(0, tokensNamed)
@@ -20,9 +20,5 @@ export function ephemeralFindings(report: EphemeralReport | null = null): Findin
     const count = vanished.reduce((sum, one) => sum + one.vanished, 0);
     return [{ check, result: "warning", title: "Many machines of a token have vanished", says, next, count }];
   }
-  if (oldStandby === null) return [ok(check, "no token has lost half of its machines")];
-  const says = `no machine is forgotten while the standby ${oldStandby} runs an earlier release`;
-  return [
-    { check, result: "warning", title: "Machines are not forgotten", says, next: `upgrade vigosrv on ${oldStandby}` },
-  ];
+  return [ok(check, "no token has lost half of its machines")];
 }

@@ -12,7 +12,6 @@ import { overlap } from "../../core/pattern/overlap.ts";
 import { claimTexts, restPattern, restRefusal } from "../../core/roster/rest.ts";
 import { loadText } from "../os/files.ts";
 import { Refused } from "../os/refused.ts";
-import { tooOldForRest } from "../status/bolt-state.ts";
 import type { StatusJson } from "../status/status-json.ts";
 
 const patterns = z.array(z.string()).readonly();
@@ -21,7 +20,6 @@ const lastSeen = z.object({
     .object({
       own: patterns,
       others: z.array(z.object({ name: z.string(), patterns })),
-      older: z.array(z.string()).optional(),
     })
     .nullable(),
   drains: z.record(z.string(), z.object({ sinceMs: z.number(), incarnation: z.number().nullable() })),
@@ -30,7 +28,7 @@ const lastSeen = z.object({
 });
 
 export type LastSeen = z.output<typeof lastSeen>;
-/** The `claimTexts` of this bolt and of the other active ones, and the names of those that are too old for the rest. */
+/** The `claimTexts` of this bolt and of the other active ones. */
 export type Claims = NonNullable<LastSeen["claims"]>;
 
 const limitBytes = 32 * 1_024 * 1_024;
@@ -58,20 +56,16 @@ export function claimsOf({ phase, self, bolts }: StatusJson): Claims | null {
   return {
     own: claimTexts(own),
     others: others.map((bolt) => ({ name: bolt.name, patterns: claimTexts(bolt) })),
-    older: tooOldForRest(bolts).map(({ name }) => name),
   };
 }
 
 /** A refusal for each of these `claimTexts` that is new and cannot be claimed. Those that are claimed already pass. */
-export function overlapsOf(
-  wanted: readonly string[],
-  { own, others, older = [] }: Claims,
-): (Refusal & { value: string })[] {
+export function overlapsOf(wanted: readonly string[], { own, others }: Claims): (Refusal & { value: string })[] {
   return wanted
     .filter((value) => !own.includes(value))
     .flatMap((value) => {
       if (value === restPattern.text) {
-        const refusal = restRefusal(others.find((other) => other.patterns.includes(value))?.name, older);
+        const refusal = restRefusal(others.find((other) => other.patterns.includes(value))?.name);
         return refusal === null ? [] : [{ ...refusal, value }];
       }
       const pattern = parsePattern(value);

@@ -4,8 +4,6 @@
  */
 import type { BoltJson, SightingJson } from "./status-json.ts";
 import { noEnvoys } from "../../core/protocol/fleet.ts";
-import { restVersion } from "../../core/roster/rest.ts";
-import { isTooOld } from "../../core/kernel/too-old.ts";
 
 /** Told apart by form as well as by color: circle, triangle, cross, ring, dash, arrow. */
 export type Shape = "good" | "warn" | "fail" | "none" | "gone" | "moves";
@@ -62,11 +60,4 @@ export function totalOf(bolts: readonly Pick<BoltJson, "counters">[]): Counters 
   for (const { counters } of bolts)
     for (const name of Object.keys(total) as (keyof Counters)[]) total[name] += counters[name];
   return total;
-}
-
-/** The bolts whose release does not know the rest, without those that were declared dead. */
-export function tooOldForRest(bolts: readonly BoltJson[]): BoltJson[] {
-  return bolts.filter(
-    ({ version, marks }) => !marks.includes("fenced") && isTooOld({ version: version ?? "", needed: restVersion }),
-  );
 }

@@ -21,8 +21,6 @@ export interface Column<Row> {
   /** Sorts rows where the text would sort wrongly; null comes last. */
   readonly sortKey?: (row: Row) => number | null;
   readonly tone?: (row: Row) => Tone | undefined;
-  /** The name and values that the column had in an earlier release; `--sort-by` and `--filter` accept these too. */
-  readonly released?: { readonly name: string; readonly of: (row: Row) => string };
 }
 
 export type HeadingLine = readonly [label: string, text: string];
@@ -63,10 +61,7 @@ export function select<Row>(listing: Listing<Row>, { sortBy, filters }: Selectio
     const column = columnOf(listing, filter.slice(0, at));
     if (!column.ok) return column;
     const wanted = filter.slice(at + 1).toLowerCase();
-    const { of, released } = column.value;
-    rows = rows.filter(
-      (row) => matches(of(row), wanted) || (released !== undefined && matches(released.of(row), wanted)),
-    );
+    rows = rows.filter((row) => matches(column.value.of(row), wanted));
   }
   if (sortBy === undefined || listing.isSorted === true) return done({ ...listing, rows });
   const isFalling = sortBy.startsWith("-");
@@ -94,7 +89,7 @@ function compareBy<Row>({ of, sortKey }: Column<Row>, a: Row, b: Row): number {
 function columnOf<Row>({ columns }: Listing<Row>, field: string): Outcome<Column<Row>> {
   const plain = (name: string): string => name.toLowerCase().replace(/[ _]/gu, "-");
   const isNamed = (name: string | undefined): boolean => name !== undefined && plain(name) === plain(field);
-  const found = columns.find(({ name }) => isNamed(name)) ?? columns.find(({ released }) => isNamed(released?.name));
+  const found = columns.find(({ name }) => isNamed(name));
   if (found !== undefined) return done(found);
   const names = columns.map(({ name }) => plain(name));
   const near = closestWord(plain(field), names);

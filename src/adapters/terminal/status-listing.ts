@@ -28,16 +28,15 @@ export function boltJsonOf({ listed: _, ...bolt }: BoltRow): BoltJson {
 }
 
 /**
- * Columns of bolts, wherever they are listed. A `wide` column is shown only with `-o wide`. `released` has the name and
- * values that a column had in release 0.1, which --sort-by and --filter still accept.
+ * Columns of bolts, wherever they are listed. A `wide` column is shown only with `-o wide`.
  */
 export const boltColumns: readonly Column<BoltRow>[] = [
   { name: "NAME", of: ({ name }) => name },
   { name: "KEY", of: ({ id }) => shortId(id) },
-  { name: "STATUS", of: statusText, tone: toneOf, released: { name: "STATUS", of: releasedStatus } },
-  { name: "LAST SEEN", of: seenText, sortKey: ({ ageMs }) => ageMs, released: { name: "AGE", of: seenText } },
+  { name: "STATUS", of: statusText, tone: toneOf },
+  { name: "LAST SEEN", of: seenText, sortKey: ({ ageMs }) => ageMs },
   { name: "ROWS", wide: true, of: ({ rowsAgeMs }) => ageText(rowsAgeMs), sortKey: ({ rowsAgeMs }) => rowsAgeMs },
-  { name: "CONNECTION", of: connectionText, released: { name: "HEARD BY", of: connectionText } },
+  { name: "CONNECTION", of: connectionText },
   { name: "ENVOYS", of: (bolt) => counterText(bolt, "envoys"), sortKey: ({ listed }) => listed.envoys },
   { name: "CONVERGED", wide: true, of: (bolt) => counterText(bolt, "converged") },
   { name: "DEGRADED", wide: true, of: (bolt) => counterText(bolt, "degraded") },
@@ -51,7 +50,6 @@ export const boltColumns: readonly Column<BoltRow>[] = [
     wide: true,
     of: ({ skewMs }) => skewText(skewMs),
     sortKey: ({ skewMs }) => skewMs,
-    released: { name: "SKEW", of: ({ skewMs }) => skewText(skewMs) },
   },
   { name: "PATTERNS", wide: true, of: (bolt) => claimTexts(bolt).join(", ") },
   { name: "ADDRESS", wide: true, of: ({ addresses }) => addresses.grpc.join(", ") },
@@ -122,17 +120,6 @@ function problemLines(status: StatusJson, isWide: boolean): readonly HeadingLine
 export function statusText(bolt: SightingJson): string {
   const words = boltState(bolt).words.join(", ");
   return bolt.marks.includes("this bolt") ? `this bolt, ${words}` : words;
-}
-
-/**
- * The column STATUS as release 0.1 had it: the marks of the bolt as in JSON. A bolt without marks is `fresh`, or
- * `unknown` if it never connected.
- */
-function releasedStatus({ marks, linkUp, ageMs }: SightingJson): string {
-  const self = marks.filter((mark) => mark === "this bolt");
-  const others = marks.filter((mark) => mark !== "this bolt");
-  const isKnown = self.length > 0 || linkUp !== null || ageMs !== null;
-  return [...self, ...(others.length > 0 ? others : [isKnown ? "fresh" : "unknown"])].join(", ");
 }
 
 /** One count of a bolt's envoys; "?" if there is neither a heartbeat of that bolt nor a copy of its fleet. */

@@ -6,7 +6,6 @@
  *            applying --its version is withdrawn--> told to end before its next resource
  *            applying --it waits for a file, and a newer catalog is due--> gives way, unreported unless it has failed
  *   a policy that it cannot read --> it goes on with the one it holds, and every run says so (SK-5)
- *   an older one from a bolt of 0.1.0 --> the same, until an operator pushes (going-back.ts)
  *   its first run fails --> first-run.ts has it repeated soon
  *   a version in a rollout --> guard.ts may have runs apply the catalog before it
  *   held --its bolt has answered--> idle              after each start
@@ -29,12 +28,10 @@ import {
   type RunDownload,
   type RunTrigger,
 } from "../fleet-model/run.ts";
-import type { RowId } from "../kernel/id.ts";
 import { decodeCatalog } from "../policy/codec.ts";
 import { signedPause } from "../policy/signing.ts";
 import type { AgentBoot, AgentEffect, HeldPolicy, RefusedPolicy, SavedWork } from "./machine.ts";
 import { firstRunAfter, firstRunAtStart, type FirstRun } from "./first-run.ts";
-import { whyOlder } from "./going-back.ts";
 import { Guard, guardAfter } from "./guard.ts";
 import { untilAnswered } from "./start.ts";
 import type { VersionStamp, Served } from "../fleet-model/agent.ts";
@@ -162,14 +159,13 @@ export class Work {
 
   /**
    * Takes the owner's reply to a check-in. `checked` is present while policies are signed, and says whether the agent
-   * has refused the signatures. A run of a version that a rollback has withdrawn is told to end. `genesis` names the
-   * spanner of its placement.
+   * has refused the signatures. A run of a version that a rollback has withdrawn is told to end.
    */
-  onServed(reply: Served, genesis?: RowId): readonly AgentEffect[] {
-    if (this.#torn === null) return this.#takeReply(reply, genesis);
+  onServed(reply: Served): readonly AgentEffect[] {
+    if (this.#torn === null) return this.#takeReply(reply);
     const { guard } = this.#torn;
     const mended = this.#guardReplaced(reply);
-    const effects = this.#takeReply(reply, genesis);
+    const effects = this.#takeReply(reply);
     // The guard was saved and its policy was not, which the bolt has now given again.
     const isAhead = guard?.fingerprint === this.fingerprint() && (guard.phase === "new" || guard.phase === "aborted");
     if (!isAhead || this.#hasAuthors) return [...mended, ...effects];
@@ -196,21 +192,14 @@ export class Work {
     return this.#guard === null ? noEffects : [this.#keep()];
   }
 
-  #takeReply(reply: Served, genesis?: RowId): readonly AgentEffect[] {
+  #takeReply(reply: Served): readonly AgentEffect[] {
     const { checked } = reply;
     this.#hasAuthors = checked !== undefined;
     this.#dropUnsignedGuard();
     if (checked !== undefined && checked.refused !== null) return this.#refuse(checked.refused);
     if (reply.type === "same") return this.#onSameCatalog(reply);
-    const older = whyOlder(reply, this.#stamp, genesis);
-    if (older !== null && !this.#isOrderedBack(reply)) return this.#refuse(older);
     const effects = this.onPolicy({ version: reply.version, catalog: reply.catalog }, reply.mark, reply);
     return this.#isRunning(reply.withdrawn ?? []) ? [...effects, this.#end("end-run")] : effects;
-  }
-
-  /** A push counts as an order only if its operator can know of the refusal. Without a catalog, no run reports that. */
-  #isOrderedBack({ push, version }: PolicyReply): boolean {
-    return push > 0 && (this.#last?.refusedPolicy === version || this.fingerprint() === "");
   }
 
   /** A later version may give a machine the same catalog, and only another stamp. */

@@ -3,7 +3,7 @@
  * the standby; this driver performs its actions and the calls of their conversation, and answers `vigocli peer check` and `peer reseed`.
  */
 import { Conversation, type Call } from "../copy/conversation.ts";
-import { copyNewer, copyPaused, notReady } from "../copy/refusals.ts";
+import { copyPaused, notReady } from "../copy/refusals.ts";
 import { firstCursor, newSender, type Sender, type SenderAction, type SenderView } from "../copy/sender-state.ts";
 import { backOff, greet, nextAction, onFailure, onLoaded, onReply, onResumed } from "../copy/sender.ts";
 import { assertNever } from "../kernel/assert.ts";
@@ -11,7 +11,6 @@ import { Malformed } from "../kernel/bytes.ts";
 import type { BoltId } from "../kernel/id.ts";
 import { done, refused, type Outcome, type Refusal } from "../kernel/refusal.ts";
 import { between, earliest, micros, toMs, type Micros } from "../kernel/time.ts";
-import { isTooOld } from "../kernel/too-old.ts";
 import { stallTime } from "../kernel/transfer.ts";
 import type { CopyAnswer, CopyRequest, LogQuery, Position, ScanQuery, SendingStatus } from "../protocol/copy.ts";
 import type { LoadPage } from "../protocol/durable.ts";
@@ -302,13 +301,12 @@ export class SenderDriver {
 
   /**
    * Handles an answer that is no replication message. A lasting refusal goes to the sender; anything else counts as no
-   * answer. REQUEST_INVALID means that the standby runs a release without replication.
+   * answer.
    */
   #onOtherFrame(frame: Frame): void {
     const refusal = frame.type === "reply" && frame.reply.type === "refused" ? frame.reply.refusal : null;
     if (refusal === null || refusal.retryAfterS !== undefined) return this.#onSilence();
-    const problem = isTooOld({ refusal }) ? copyNewer("the standby knows no copies") : refusal;
-    this.#step(() => onFailure(this.state, problem, this.#ctx.ports.clock.now()));
+    this.#step(() => onFailure(this.state, refusal, this.#ctx.ports.clock.now()));
   }
 
   #onSilence(): void {

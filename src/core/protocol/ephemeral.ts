@@ -30,6 +30,4 @@ export interface VanishedMachines {
 
 export interface EphemeralReport {
   readonly vanished: readonly VanishedMachines[];
-  /** The standby whose release keeps this bolt from forgetting. */
-  readonly oldStandby: string | null;
 }

@@ -5,9 +5,6 @@
 import type { RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 
-/** The first release whose bolts judge by role. Beside an earlier one, none does. */
-export const rolesVersion = "0.4.0";
-
 export const rolesReportLimits = { roles: 32, substitutes: 8, pausedFor: 3 } as const;
 
 /** The machines of a role that were given the candidate. */

@@ -9,9 +9,6 @@ import type { Refusal } from "../kernel/refusal.ts";
 import { parsePattern, type Pattern } from "../pattern/glob.ts";
 import type { Member } from "./view.ts";
 
-/** The first release that knows the rest. An earlier one finds no owner for its names. */
-export const restVersion = "0.5.0";
-
 const anyName = parsePattern("*");
 
 /** Stands for the rest wherever a pattern is shown. No real pattern has its text. */
@@ -51,8 +48,8 @@ export function claimedNamesOf(texts: readonly string[]): { patterns: readonly s
   return { patterns: texts.filter((text) => text !== restPattern.text), takesRest: texts.includes(restPattern.text) };
 }
 
-/** Why a bolt cannot take the rest, given the name of the active bolt that has it and those of the older members. */
-export function restRefusal(holder: string | undefined, older: readonly string[]): Refusal | null {
+/** Why a bolt cannot take the rest, given the name of the active bolt that has it. */
+export function restRefusal(holder: string | undefined): Refusal | null {
   if (holder !== undefined) {
     return {
       code: "PATTERN_OVERLAP",
@@ -61,8 +58,5 @@ export function restRefusal(holder: string | undefined, older: readonly string[]
       next: `leave out spanner.take_rest here, or first drain ${holder} or give the rest up there`,
     };
   }
-  if (older.length === 0) return null;
-  const value = older.join(", ");
-  const message = `Taking the rest needs release ${restVersion} on every bolt, and an earlier one runs on ${value}.`;
-  return { code: "BOLT_TOO_OLD", message, value, next: `upgrade vigosrv on ${value}` };
+  return null;
 }

@@ -280,8 +280,6 @@ export class Metrics {
     const listed = (): BoltJson["counters"] => (this.#status === undefined ? noEnvoys : listedTotal(this.#status));
     const gauges = [
       ["vigo_nodes", "Envoys this bolt serves", own],
-      // This is the name that earlier releases used.
-      ["vigo_nodes_total", "Envoys this bolt serves", own],
       ["vigo_fleet_nodes", "Envoys of all bolts as lists have them, also moving and unserved ones", listed],
     ] as const;
     for (const [name, which, counters] of gauges)

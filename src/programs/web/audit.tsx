@@ -133,7 +133,7 @@ function choose(name: string, text: string): void {
 }
 
 function Basis({ of }: { of: VerbAnswer<"audit-log"> }): JSX.Element {
-  const { bolts, complete, withoutJournal, copies } = of;
+  const { bolts, complete, copies } = of;
   const read = bolts.filter(({ source }) => source !== "missing").length;
   const silent = bolts.filter(({ source }) => source !== "live").map(({ name }) => name);
   return (
@@ -141,7 +141,6 @@ function Basis({ of }: { of: VerbAnswer<"audit-log"> }): JSX.Element {
       Entries from {read} of {countText(bolts.length, "bolt")}, the newest first.{" "}
       {silent.length > 0 && <b>{silent.join(", ")} did not respond. </b>}
       {!complete && silent.length === 0 && <b>A bolt did not respond, so entries may be missing. </b>}
-      {withoutJournal.length > 0 && <b>Too old to keep a log: {withoutJournal.join(", ")}.</b>}{" "}
       {copyNotes({ copies }).join(" ")}
     </>
   );

@@ -15,14 +15,7 @@ test("the file holds every page, and each of its links leads to one place in it"
   expect(known.size).toBe(ids.length);
   expect(html.match(/(?<= href=")(?!https?:|mailto:)[^"]+/gu)?.filter((to) => !known.has(to.slice(1)))).toEqual([]);
   const pages = readdirSync("docs", { recursive: true, encoding: "utf8" }).filter((path) => path.endsWith(".md"));
-  // These only point to other pages.
-  expect(pages.filter((path) => !known.has(path.replace(".md", ""))).toSorted()).toEqual([
-    "OPERATING.md",
-    "RULES.md",
-    "SCENARIOS.md",
-    "operating/monitoring.md",
-    "testbed/scenarios.md",
-  ]);
+  expect(pages.filter((path) => !known.has(path.replace(".md", ""))).toSorted()).toEqual([]);
   expect(html).not.toContain(process.cwd());
 });
 

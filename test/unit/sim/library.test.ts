@@ -198,9 +198,3 @@ test("stacks_in is seen from the file, also if only injected steps publish folde
   writeFileSync(join(folder, "fleet.yaml"), scenarioText({ ...fleet, stacks_in: "policies" }));
   expect(loadScenario(join(folder, "fleet.yaml")).stacks_in).toBe(join(folder, "policies"));
 });
-
-test("a found scenario still opens by the path that it had in 0.2.0", () => {
-  const present = loadScenario("scenarios/found/enrollment/tokens-on-a-full-disk.yaml");
-  expect(loadScenario("scenarios/found/tokens-on-a-full-disk.yaml")).toEqual(present);
-  expect(() => loadScenario("scenarios/found/none.yaml")).toThrow("SCENARIO_MISSING");
-});

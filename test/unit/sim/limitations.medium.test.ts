@@ -40,7 +40,6 @@ const cases: [id: LimitationId, scenario: string, second?: number][] = [
   ["run-aged-by-other-clock", "found/standby/a-standby-with-a-slow-clock-shows-runs-from-its-copy"],
   ["key-used-twice", "gossip/cloned-identity"],
   ["run-expires-early", "limits/a-run-expires-by-a-clock-that-was-behind", 35],
-  ["old-bolt-ignores-rest", "releases/the-rest-waits-for-every-bolt", 105],
   ["dead-machine-keeps-place", "limits/killed-machines-keep-their-places-after-a-failover"],
   ["leave-forgotten", "found/membership/all-bolts-forget-a-leave"],
 ];

@@ -3,20 +3,17 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { whyUnavailable } from "../../../sim/releases/bundle.ts";
-import { requestOfThen } from "../../../sim/releases/orders.ts";
-import { isAboutSafety, limitationFor } from "../../../sim/releases/safety.ts";
+import { isAboutSafety } from "../../../sim/releases/safety.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
-import { firstPageRequest, allEnvoys } from "../../../src/core/protocol/envoys.ts";
 import { tempFolder } from "../../support/temp-folder.ts";
 
-const mixed = "bolts: {count: 2, release: ab8d57b0}";
+const mixed = "bolts: {count: 2, release: 0.5.0}";
 
 test.each([
-  ["bolts: {count: 2, release: 91571c5}", "do: found, on: b1", "0.1.0"],
+  ["bolts: {count: 2, release: 91571c5}", "do: found, on: b1", "0.5.0"],
   ["bolts: {count: 2}", "do: upgrade, bolts: b1", "Nothing runs an earlier release"],
   [mixed, "do: downgrade", "needs bolts or envoys"],
-  ["bolts: {count: 2, release: 0.2.0}", "do: downgrade, bolts: b1", "Say release: 0.2.0 here too"],
-  [mixed, "do: downgrade, bolts: b1, release: current", "0.2.0"],
+  [mixed, "do: downgrade, bolts: b1, release: current", "0.5.0"],
   [mixed, "do: upgrade, all: true, bolts: b1", "Leave out"],
   [mixed, "do: upgrade, bolt: b1", "give bolts"],
   [mixed, "do: upgrade, on: b1, bolts: b2", "give only bolts"],
@@ -29,9 +26,9 @@ test.each([
 
 test("without a checkout, or without its history, the refusal says what to do", () => {
   const folder = tempFolder();
-  expect(whyUnavailable("0.2.0", folder)?.next).toContain("clone the repository, run npm ci");
+  expect(whyUnavailable("0.5.0", folder)?.next).toContain("clone the repository, run npm ci");
   for (const path of ["src/core", "node_modules/esbuild"]) mkdirSync(join(folder, path), { recursive: true });
-  expect(whyUnavailable("0.2.0", folder)?.next).toContain("git fetch --unshallow");
+  expect(whyUnavailable("0.5.0", folder)?.next).toContain("git fetch --unshallow");
 });
 
 test("safety is told from the rest by the oracle and the concern of a finding", () => {
@@ -42,28 +39,4 @@ test("safety is told from the rest by the oracle and the concern of a finding", 
     false,
     true,
   ]);
-});
-
-test("a limitation of ab8d57b0 needs that release, and covers only its own concern", () => {
-  const history = { requests: [], events: [] };
-  const both = { onServer: true, onAgent: true };
-  expect(limitationFor("P6", "withdrawals", both, history)).toBe("old-bolt-readmits");
-  expect(limitationFor("P6", "withdrawals", { ...both, onServer: false }, history)).toBeNull();
-  expect(limitationFor("P3", "versions", { onServer: false, onAgent: false }, history)).toBeNull();
-  for (const concern of ["authority", "orders", "departures", "completeness"] as const)
-    expect(limitationFor("P4", concern, both, history)).toBeNull();
-});
-
-test("a bolt of the earlier release is not given an option that it would overlook", () => {
-  const count = { type: "envoy-counts", bolt: null, filter: allEnvoys, at: null } as const;
-  for (const known of [firstPageRequest("local"), { ...count, unserved: false }])
-    expect(requestOfThen(known)).toBe(known);
-  const filter = { ...allEnvoys, status: ["failed", "degraded"] } as const;
-  for (const later of [
-    { ...count, unserved: true },
-    { ...count, filter },
-    { ...count, filter: { ...allEnvoys, facts: "release=13" } },
-    { ...count, by: ["release"] as const },
-  ])
-    expect(requestOfThen(later).type).not.toBe(count.type);
 });

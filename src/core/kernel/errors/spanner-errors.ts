@@ -250,7 +250,6 @@ export const envoyErrors = {
     "vigocli spanner bolt list",
     "shows-next",
   ],
-  TARGET_TOO_OLD: ["denied", "The target's release takes only envoys that have checked in.", "upgrade it"],
   TARGET_UNAVAILABLE: ["passing", "The target cannot be reached, so nothing was moved.", "vigocli spanner status"],
   TOKEN_CORRUPT: ["misused", "The text of the enrollment token is incomplete or changed.", "copy the whole text again"],
   TOKEN_FILE_INVALID: [

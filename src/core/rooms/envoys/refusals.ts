@@ -315,18 +315,6 @@ export function movingTo(hostname: Hostname, target: string, wanted: string): Re
   };
 }
 
-export const targetTooOldCode = "TARGET_TOO_OLD";
-
-/** The refusal of a move to a bolt of 0.1-alpha, which cannot take an envoy that has not checked in yet. */
-export function targetTooOld(name: string): Refusal {
-  return {
-    code: targetTooOldCode,
-    message: `Bolt ${name} runs 0.1-alpha, which takes only envoys that have checked in; nothing was changed.`,
-    value: name,
-    next: `upgrade ${name}, or choose another target`,
-  };
-}
-
 export function underWay(hostname: Hostname): Refusal {
   return {
     code: "BUSY",

@@ -8,7 +8,6 @@
 import type { BoltId } from "../../kernel/id.ts";
 import { cover } from "../../kernel/coverage.ts";
 import { after, ofMs } from "../../kernel/time.ts";
-import { isTooOld } from "../../kernel/too-old.ts";
 import type { JournalHead, KeepJournal, JournalReplica } from "../../protocol/journal.ts";
 import type { Leave } from "../../roster/row.ts";
 import type { CallId, CallOutcome, World } from "../context.ts";
@@ -109,7 +108,7 @@ export function handOnNext(
 ): boolean {
   if (round === 1 && reply?.type === "accepted") keepers.push(boltName(ctx.world, bolt));
   const next = others[round - 1];
-  if (next === undefined || reply === null || isTooOld({ reply })) return false;
+  if (next === undefined || reply === null) return false;
   cover("a bolt that leaves hands on the journal of another");
   ctx.askAgain(call, bolt, next);
   return true;

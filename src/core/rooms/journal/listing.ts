@@ -4,7 +4,6 @@
  */
 import { compareText } from "../../kernel/collections.ts";
 import { parseBoltId, type BoltId } from "../../kernel/id.ts";
-import { isTooOld } from "../../kernel/too-old.ts";
 import type { EnvoySource } from "../../protocol/envoys.ts";
 import { entryOf } from "../../protocol/journal-chain.ts";
 import type {
@@ -197,14 +196,11 @@ function basisOf(listing: Listing, chosen: readonly BoltId[], parts: readonly Pa
   const keptOf = (bolt: BoltId): Source | null =>
     replicas.find((one) => one.bolt === bolt && !isSuperseded(one)) ?? null;
   const isPresent = (bolt: BoltId): boolean => bolt === world.self || isMemberKey(bolt, world);
-  const hasNone = (bolt: BoltId): boolean => isTooOld({ reply: own.get(bolt)?.reply ?? null });
-  const bolts = chosen
-    .filter((bolt) => isPresent(bolt) && !hasNone(bolt))
-    .map((bolt) => {
-      const answered = own.get(bolt);
-      const why = answered === undefined ? whySilent(bolt, survey) : whyMissing(answered);
-      return sourceOf(bolt, answered?.reply?.type === "journal" ? null : why, keptOf(bolt), world);
-    });
+  const bolts = chosen.filter(isPresent).map((bolt) => {
+    const answered = own.get(bolt);
+    const why = answered === undefined ? whySilent(bolt, survey) : whyMissing(answered);
+    return sourceOf(bolt, answered?.reply?.type === "journal" ? null : why, keptOf(bolt), world);
+  });
   const former = chosen.filter((bolt) => !isPresent(bolt));
   const isSilent = (keeper: BoltId): boolean => survey.replies.get(keeper)?.reply === null && !fenced.has(keeper);
   const lacksReplica =
@@ -219,7 +215,7 @@ function basisOf(listing: Listing, chosen: readonly BoltId[], parts: readonly Pa
     complete:
       !lacksReplica && bolts.every(({ bolt, source }) => source === "live" || (source === "cache" && fenced.has(bolt))),
     bolts,
-    withoutJournal: chosen.filter(hasNone).map((bolt) => boltName(world, bolt)),
+    withoutJournal: [],
     copies,
   };
 }

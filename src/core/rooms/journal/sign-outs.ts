@@ -3,7 +3,6 @@
  * order to its host as a note, before it replies.
  */
 import { compareText } from "../../kernel/collections.ts";
-import { isTooOld } from "../../kernel/too-old.ts";
 import type { EndSignIns } from "../../protocol/sign-ins.ts";
 import type { CallId } from "../context.ts";
 import type { MemberReply } from "../gather.ts";
@@ -31,9 +30,6 @@ export function answerSignInsEnded(
     .map(({ bolt, reply }) => ({ name: boltName(ctx.world, bolt), reply }))
     .sort((a, b) => compareText(a.name, b.name));
   const endedAt = named.flatMap(({ name, reply }) => (reply?.type === "accepted" ? name : []));
-  // An older bolt does not know the request.
-  const missing = named.flatMap(({ name, reply }) =>
-    reply?.type === "accepted" ? [] : { name, isTooOld: isTooOld({ reply }) },
-  );
+  const missing = named.flatMap(({ name, reply }) => (reply?.type === "accepted" ? [] : { name, isTooOld: false }));
   ctx.respond(call, { type: "sign-ins-ended", endedAt, missing, dryRun });
 }

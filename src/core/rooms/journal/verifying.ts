@@ -9,7 +9,6 @@
 import { required } from "../../kernel/assert.ts";
 import { compareText } from "../../kernel/collections.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import { isTooOld } from "../../kernel/too-old.ts";
 import { isLost } from "../../roster/view.ts";
 import { entriesAfter, entryOf, faultAfter } from "../../protocol/journal-chain.ts";
 import {
@@ -88,7 +87,7 @@ export function readChains(
   });
   const checks = new Map(sources.map((source) => [source.bolt, newCheck(source, survey, asked.sinceMs, world)]));
   const hasAllTestimonies = replies.every(({ bolt, reply }) => {
-    return reply?.type === "testimonies" || isTooOld({ reply }) || (view.fenced.has(bolt) && checks.has(bolt));
+    return reply?.type === "testimonies" || (view.fenced.has(bolt) && checks.has(bolt));
   });
   const unread = byServer(sources);
   readSources(state, call, { ...asked, type: "chains", survey, unread, hasAllTestimonies, checks }, firstPage, ctx);
@@ -242,13 +241,10 @@ function verdictOn(checking: Checking, survey: Survey, world: World): JournalVer
   const { check } = checking;
   const { ended, source } = check;
   const { bolt } = source;
-  const hasNone = source.replica === null && isTooOld({ reply: ended?.reply ?? null });
-  // A bolt cannot hide its journal by posing as an older release: witnesses then show it as shortened.
-  if (hasNone) beginCheck(checking, emptyHead);
   dateFault(checking, checking.nowMs);
   const { head, entries, witnesses, breaks } = check;
-  const isRead = ended?.reply?.type === "journal" || hasNone;
+  const isRead = ended?.reply?.type === "journal";
   const why = isRead ? null : ended === null ? whySilent(bolt, survey) : whyMissing(ended);
-  const state = breaks.length > 0 ? "broken" : hasNone ? "none" : why === null ? "intact" : "missing";
-  return { bolt, name: boltName(world, bolt), state, why, entries, head: hasNone ? null : head, witnesses, breaks };
+  const state = breaks.length > 0 ? "broken" : why === null ? "intact" : "missing";
+  return { bolt, name: boltName(world, bolt), state, why, entries, head, witnesses, breaks };
 }

@@ -12,7 +12,6 @@ import { cover } from "../../kernel/coverage.ts";
 import { after, ofMs } from "../../kernel/time.ts";
 import { isNumber, isText, nullableForm, parseAs, textForm, tupleForm } from "../../kernel/json-form.ts";
 import { DamagedSetting, settingPrefixes } from "../../kernel/stored-settings.ts";
-import { isTooOld } from "../../kernel/too-old.ts";
 import { entriesAfter, faultAfter } from "../../protocol/journal-chain.ts";
 import {
   journalLimits,
@@ -80,9 +79,9 @@ function membersAfter(bolt: BoltId | null, { roster }: World): BoltId[] {
   return at < 0 ? [] : [...members.slice(at + 1), ...members.slice(0, at)];
 }
 
-/** The witnesses of this bolt. Peers without journals are none. */
-export function witnessesOf({ told }: JournalState, world: World): BoltId[] {
-  const able = membersAfter(world.self, world).filter((bolt) => world.links.has(bolt) && told.get(bolt) !== null);
+/** The witnesses of this bolt. */
+export function witnessesOf(_state: JournalState, world: World): BoltId[] {
+  const able = membersAfter(world.self, world).filter((bolt) => world.links.has(bolt));
   return able.slice(0, keeperCount);
 }
 
@@ -99,13 +98,9 @@ export function tellHead(state: JournalState, head: JournalHead, ctx: JournalCon
   }
 }
 
-/** Handles a witness's reply. A release without journals is replaced by the next peer; any other failure is retried. */
+/** Handles a witness's reply. A failure is retried. */
 export function onTold(state: JournalState, bolt: BoltId, outcome: CallOutcome, world: World): void {
   if (outcome.ok && outcome.reply.type === "accepted") return;
-  if (outcome.ok && isTooOld({ reply: outcome.reply })) {
-    state.told.set(bolt, null);
-    return tellSoon(state, world);
-  }
   state.told.delete(bolt);
   state.tellAt ??= after(world.now, retryDelay);
 }

@@ -17,17 +17,9 @@ import { parseHostname, type Hostname } from "../../pattern/hostname.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import type { LiveSettings } from "../../protocol/membership.ts";
 import { findBolt, ownName } from "../../roster/names.ts";
-import {
-  claimOf,
-  claimTexts,
-  restRefusal,
-  restVersion,
-  type ClaimedNames,
-  type ConfiguredClaim,
-} from "../../roster/rest.ts";
+import { claimOf, claimTexts, restRefusal, type ClaimedNames, type ConfiguredClaim } from "../../roster/rest.ts";
 import { pinLimit, type Claim, type Pin, type Rest, type SignedRow } from "../../roster/row.ts";
 import type { CallId, World } from "../context.ts";
-import { isOldBolt } from "../old-bolts.ts";
 import { whyNoWrites } from "../storage.ts";
 import { overlapRefusal, patternsRefusal } from "./claim-check.ts";
 import * as refusals from "./refusals.ts";
@@ -128,12 +120,7 @@ function newClaimRefusal({ patterns, takesRest }: ClaimedNames, room: Membership
 }
 
 function whyNoRest(world: World): Refusal | null {
-  const { members, fenced } = world.roster.view();
-  const older = members.filter(({ id }) => !fenced.has(id) && isOldBolt(id, world, restVersion));
-  return restRefusal(
-    world.roster.routing().restTakers()[0]?.name,
-    older.map(({ name }) => name),
-  );
+  return restRefusal(world.roster.routing().restTakers()[0]?.name);
 }
 
 /**

@@ -246,11 +246,9 @@ function whyNoRow(world: World): Refusal | null {
   return isMember(world) ? whyNoWrites(world) : refusals.notAMember(world.phase);
 }
 
-export function draftPolicy({ tree, comment, above, announced }: PolicyOrder, world: World): Outcome<PublishPolicy> {
+export function draftPolicy({ tree, comment, above }: PolicyOrder, world: World): Outcome<PublishPolicy> {
   const refusal = whyNoRow(world);
   if (refusal !== null) return refused(refusal);
-  const restated = announced.find((body) => body.kind === "restatement");
-  if (restated !== undefined) return done({ kind: "policy", version: restated.version, tree, comment });
   const highest = world.roster.view().policies.reduce((most, { version }) => Math.max(most, version), above);
   // The number saturates, so that a policy with the largest one cannot block publishing. Rows decide what is live;
   // numbers are only for people (T13).

@@ -176,7 +176,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
     const refusal =
       source === null
         ? null
-        : (takeAttempt(this.#room.state.attempts, source, ctx.world.now) ?? whyTooOld(request.level, ctx.world));
+        : (takeAttempt(this.#room.state.attempts, source, ctx.world.now) ?? whyTooOld(request.level));
     if (refusal !== null) {
       ctx.note({ what: "join-refused", detail: refusal.code });
       return ctx.refuse(call, refusal);

@@ -20,9 +20,6 @@ import { queueRow, type LogOrder, type MembershipContext, type MembershipRoom } 
 
 type RecoveryOrder = Extract<LogOrder, { type: "recovery" }>;
 
-/** The first protocol level that knows RECOVERY rows. */
-const recoveryLevel = 4;
-
 const changed: Refusal = {
   code: "RECOVERY_CHANGED",
   message: "The member list or the recovery key changed during this command; it replaced nothing.",
@@ -103,12 +100,6 @@ export function onLevelsGathered(
 
 /** Refuses unless every other member has answered, with a protocol level that knows RECOVERY rows. */
 function whyNotAll(replies: readonly MemberReply[], world: World): Refusal | null {
-  const older = replies.filter(({ reply }) => reply?.type === "peer-view" && reply.view.level < recoveryLevel);
-  if (older.length > 0) {
-    const message = "Bolts of 0.1-alpha would keep trusting the former recovery key; it was not replaced.";
-    const value = older.map(({ bolt }) => nameOf(world, bolt)).join(", ");
-    return { code: "BOLTS_BEHIND", message, value, next: "upgrade those bolts, then try again" };
-  }
   const missing = missingBolts(replies, "peer-view", world);
   if (missing.length === 0) return null;
   const message = "The recovery key was not replaced, because some bolts did not confirm that they support a new key.";
@@ -144,9 +135,9 @@ export function noteRecoveryRows(rows: readonly SignedRow[], ctx: MembershipCont
   }
 }
 
-/** Refuses a joiner whose protocol level cannot follow a replaced recovery key. Older releases send no level. */
-export function whyTooOld(level: number | undefined, { roster }: World): Refusal | null {
-  if ((level ?? 0) >= recoveryLevel || roster.view().recoveryKeys.size <= 1) return null;
-  const message = "This spanner has replaced its recovery key, which the release of the joining server cannot follow.";
+/** Releases before 0.1-beta send no level. */
+export function whyTooOld(level: number | undefined): Refusal | null {
+  if ((level ?? 0) >= 6) return null;
+  const message = "The release of the joining server is too old for this spanner.";
   return { code: "BOLT_TOO_OLD", message, next: "upgrade it, then join with the same invite" };
 }

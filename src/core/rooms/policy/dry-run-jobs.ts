@@ -18,7 +18,6 @@ import { concat } from "../../kernel/bytes.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import { after, ofMs, sooner, type Deadline } from "../../kernel/time.ts";
-import { isTooOld } from "../../kernel/too-old.ts";
 import { stallTime } from "../../kernel/transfer.ts";
 import { LivePolicy } from "../../policy/live.ts";
 import type { Policy } from "../../policy/policy.ts";
@@ -101,7 +100,7 @@ export function onPageReply(runs: DryRuns, call: CallId, outcome: CallOutcome, c
   const owner = nameOf(ctx.world, order.on.bolt);
   const refusal =
     reply?.type === "refused" ? reply.refusal : refusals.ownerSilent(owner, noAnswerText(outcome), order.on.hostname);
-  answer(runs, call, refused(isTooOld({ refusal }) ? refusals.ownerTooOld(owner) : refusal), ctx);
+  answer(runs, call, refused(refusal), ctx);
 }
 
 /** Takes a page of a catalog from a member, or all of it from this bolt itself. The last page starts the job. */

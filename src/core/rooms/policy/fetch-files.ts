@@ -17,7 +17,6 @@ import { newWindow, noteBytes, partsMax, stallTime, windowSize } from "../../ker
 import { fileLimits, partCount, partLength } from "../../policy/file-source.ts";
 import type { FileOutcome } from "../../protocol/files.ts";
 import type { CallFailure, CallOutcome, World } from "../context.ts";
-import { partsMaxOf } from "../old-bolts.ts";
 import { isPatient } from "./file-progress.ts";
 import { retryTime, sources } from "./fetch.ts";
 import type { PolicyVersion } from "./history.ts";
@@ -70,7 +69,7 @@ export function askAhead(files: FilesState, ctx: PolicyContext): string | null {
 /** Returns false if the line to that bolt is full. The window counts bytes, so many small files fit it at once. */
 function askForPart(files: FilesState, fetch: FileFetch, bolt: BoltId, ctx: PolicyContext): boolean {
   const line = files.lines.get(bolt) ?? newLine(files, bolt);
-  const most = partsMaxOf(bolt, ctx.world);
+  const most = partsMax;
   const askedMs = toMs(ctx.world.now);
   const { file, attempt } = fetch;
   const { digest } = file;

@@ -13,13 +13,11 @@ import type { BoltId } from "../../kernel/id.ts";
 import { policyLevel } from "../../policy/codec.ts";
 import { LivePolicy } from "../../policy/live.ts";
 import type { Policy } from "../../policy/policy.ts";
-import type { PeerRequest } from "../../protocol/peer.ts";
-import { oldAgentsLevel, oldAgentsLimits, type LeftBehind } from "../../protocol/policy.ts";
+import { oldAgentsLimits, type LeftBehind } from "../../protocol/policy.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { CallId } from "../context.ts";
 import type { MemberReply } from "../gather.ts";
 import type { PendingReaders, PolicyContext, PolicyRoom, PublishRequest } from "./state.ts";
-import { byResourceLevel } from "./canary-ranks.ts";
 
 /** Returns null when other bolts have to be asked: the publish is then resumed with their answers, or refused. */
 export function askReaders(
@@ -36,7 +34,6 @@ export function askReaders(
     request,
     level: policyLevel(policy),
     takers: policy.plan === undefined ? null : [],
-    older: [],
     bolts: [],
     unknown: [],
     agents: [],
@@ -73,22 +70,16 @@ export function takeReader(
     if (reply.acceptsCaller) pending.takers?.push(bolt);
     return false;
   }
-  if (reply?.type === "peer-view" && reply.view.level < byResourceLevel) pending.older.push(bolt);
   const next = takeAnswer(pending, reply, nameOf(ctx.world, bolt), from.get(bolt) ?? 0);
   if (next !== null) {
     from.set(bolt, next);
-    ctx.askAgain(call, bolt, agentsBelow(pending.level, next));
+    ctx.askAgain(call, bolt, { type: "agents-below", level: pending.level, from: next });
     return true;
   }
   if (reply?.type !== "old-agents" || pending.takers === null) return false;
   from.set(bolt, null);
   ctx.askAgain(call, bolt, { type: "rollout-reports", reports: [], wanted: [] });
   return true;
-}
-
-/** Only so many agents are examined, so those that read the policy are not asked for. The asked bolt has this level. */
-function agentsBelow(level: number, from: number): PeerRequest {
-  return level > oldAgentsLevel ? { type: "agents-below", level, from } : { type: "old-agents", from };
 }
 
 /**

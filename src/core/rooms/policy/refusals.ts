@@ -208,15 +208,6 @@ export function ownerSilent(bolt: string, why: string, hostname: string): Refusa
   };
 }
 
-export function ownerTooOld(bolt: string): Refusal {
-  return {
-    code: "BOLT_TOO_OLD",
-    message: `The machine's bolt, ${bolt}, runs 0.1-alpha, which cannot ask its agents for a dry run.`,
-    value: bolt,
-    next: "upgrade that bolt, or name a machine of another one",
-  };
-}
-
 export function agentTooOld(hostname: string): Refusal {
   return {
     code: "AGENT_TOO_OLD",

@@ -15,9 +15,8 @@ import { required } from "../../kernel/assert.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { after, ofMs, sooner, toMs, type Deadline } from "../../kernel/time.ts";
-import { isTooOld } from "../../kernel/too-old.ts";
 import { prolonged, transferLimits } from "../../kernel/transfer.ts";
-import { fileLimits, partLength } from "../../policy/file-source.ts";
+import { fileLimits } from "../../policy/file-source.ts";
 import type { FileSource } from "../../policy/resource.ts";
 import type { FileOutcome } from "../../protocol/files.ts";
 import { checkedFilesMax, type CheckedFiles } from "../../protocol/peer.ts";
@@ -37,7 +36,6 @@ export function answerPublished(files: FilesState, call: CallId, answer: Publish
   const awaited: AwaitedFiles = {
     answer,
     left: new Map(named.map((file) => [file.digest, file])),
-    isOldStandby: false,
     requests: 0,
     setback: null,
     fetches: new Map(),
@@ -60,14 +58,10 @@ function askStandby(files: FilesState, call: CallId, awaited: AwaitedFiles, ctx:
   files.awaited.set(call, awaited);
   // The standby fetches files in the order of the policy, so the last ones tell when it is worth asking about all.
   const asked = [...left.values()].slice(setback === null ? 0 : -polledMax);
-  const batches = awaited.isOldStandby ? fittingOnePart(asked).map((file) => [file]) : batchesOf(asked);
-  for (const batch of batches.slice(0, requestsMax)) {
+  for (const batch of batchesOf(asked).slice(0, requestsMax)) {
     const digests = batch.map(({ digest }) => digest);
-    const request = awaited.isOldStandby
-      ? ({ type: "file-part", digest: required(digests[0], "a batch is empty"), from: 0 } as const)
-      : ({ type: "check-files", digests } as const);
     awaited.requests++;
-    ctx.transfer(sending.standby, request, { type: "standby-files", call, digests });
+    ctx.transfer(sending.standby, { type: "check-files", digests }, { type: "standby-files", call, digests });
   }
   [awaited.setback, awaited.retryAt] = [null, null];
 }
@@ -78,25 +72,10 @@ function batchesOf(files: readonly FileSource[]): FileSource[][] {
   return batches;
 }
 
-/**
- * A standby before 0.5.0 checks a file only when it is asked for its first part. It sends those parts ahead of its
- * heartbeats, so together they must not be more than one whole part.
- */
-function fittingOnePart(files: readonly FileSource[]): readonly FileSource[] {
-  let bytes = 0;
-  const end = files.findIndex((file) => (bytes += partLength(file, 0)) > fileLimits.partBytes);
-  return end < 0 ? files : files.slice(0, end);
-}
-
 export function onStandbyReply(files: FilesState, check: FilesCheck, outcome: CallOutcome, ctx: PolicyContext): void {
   const awaited = required(files.awaited.get(check.call), "the standby was asked for no publish");
   const reply = outcome.ok ? outcome.reply : null;
-  const [first = ""] = check.digests;
   if (reply?.type === "checked-files") onChecked(awaited, check.digests, reply, ctx);
-  else if (reply?.type === "file-part") confirm(awaited, first, ctx);
-  else if (!awaited.isOldStandby && isTooOld({ reply })) awaited.isOldStandby = true;
-  else if (reply?.type === "refused" && reply.refusal.code === "SOURCE_UNAVAILABLE")
-    awaited.setback = { type: "lacking", digest: first, why: "" };
   else awaited.setback ??= { type: "unanswered", code: reply?.type === "refused" ? reply.refusal.code : null };
   if (--awaited.requests > 0) return;
   if (awaited.setback === null) askStandby(files, check.call, awaited, ctx);

@@ -20,10 +20,7 @@ import { fleetLimits, type TablePart, type TableRequest } from "../../protocol/f
 import { limitOf } from "../../protocol/tiny-limits.ts";
 import type { CallId, CallOutcome, World } from "../context.ts";
 import { queryLimits, type HeldTable, type QueryContext, type QueryRoom, type TablePull } from "./state.ts";
-import { versionOfLevel } from "../../kernel/software-version.ts";
-import { facts } from "../../policy/facts.ts";
 import { invariant } from "../../kernel/assert.ts";
-import { isTooOld } from "../../kernel/too-old.ts";
 
 /** Peers asked in one interval. */
 const peersMax = 4;
@@ -46,25 +43,20 @@ export function isTableCurrent({ tables, replicas }: QueryRoom, author: BoltId):
   return held?.incarnation === wanted?.incarnation && (held?.version ?? -1) >= (wanted?.version ?? 0);
 }
 
-/** The request for a table; null if it is current, or if its author is of a release that has none. */
+/** The request for a table; null if it is current. */
 export function tableRequestFor(room: QueryRoom, author: BoltId): TableRequest | null {
   const fleet = room.replicas.get(author)?.history;
-  if (fleet === undefined || fleet.tree.size === 0 || isTableCurrent(room, author) || isOld(room, author)) return null;
+  if (fleet === undefined || fleet.tree.size === 0 || isTableCurrent(room, author)) return null;
   const { incarnation } = fleet.version;
   const held = room.tables.get(author);
   return { author, incarnation, above: held?.incarnation === incarnation ? held.table.serial : 0 };
 }
 
-/** An upgrade is a restart, which gives a bolt a new incarnation. */
-function isOld({ oldBolts, replicas }: QueryRoom, bolt: BoltId): boolean {
-  return oldBolts.has(bolt) && oldBolts.get(bolt) === replicas.get(bolt)?.history.version.incarnation;
-}
-
 /** Starts to fetch the tables that are behind. `peer` has just given rows, so it probably has their tables too. */
 export function pullTables(room: QueryRoom, peer: BoltId | undefined, ctx: QueryContext): void {
-  const { replicas, tables, oldBolts, tableRounds } = room;
+  const { replicas, tables, tableRounds } = room;
   if (room.tablePull !== null) return;
-  for (const known of [tables, oldBolts, tableRounds])
+  for (const known of [tables, tableRounds])
     for (const author of known.keys()) if (!replicas.has(author)) known.delete(author);
   askNextPeer(room, [], peer, ctx);
 }
@@ -79,7 +71,7 @@ function askNextPeer(room: QueryRoom, asked: readonly BoltId[], first: BoltId | 
     if (request !== null) requests.push(request);
   }
   if (requests.length === 0) return;
-  const mayAsk = (bolt: BoltId): boolean => links.has(bolt) && !asked.includes(bolt) && !isOld(room, bolt);
+  const mayAsk = (bolt: BoltId): boolean => links.has(bolt) && !asked.includes(bolt);
   const authors = requests.map(({ author }) => author).filter(mayAsk);
   const others = (): BoltId[] => ctx.world.roster.view().members.flatMap(({ id }) => (mayAsk(id) ? id : []));
   const peer = first !== undefined && mayAsk(first) ? first : ctx.random.pick(authors.length > 0 ? authors : others());
@@ -106,7 +98,7 @@ function call(room: QueryRoom, pull: TablePull, ctx: QueryContext): void {
 export function onTablesPulled(room: QueryRoom, outcome: CallOutcome, ctx: QueryContext): void {
   const pull = room.tablePull;
   if (pull === null) return;
-  const requests = takeTables(room, pull.peer, pull.requests, outcome, ctx.world);
+  const requests = takeTables(room, pull.peer, pull.requests, outcome);
   if (requests.length === 0 || pull.calls === callsMax) return askNextPeer(room, pull.asked, undefined, ctx);
   call(room, { ...pull, requests, calls: pull.calls + 1 }, ctx);
 }
@@ -117,34 +109,14 @@ export function takeTables(
   peer: BoltId,
   requests: readonly TableRequest[],
   outcome: CallOutcome,
-  world: World,
 ): readonly TableRequest[] {
   const reply = outcome.ok ? outcome.reply : null;
-  const incarnation = room.replicas.get(peer)?.history.version.incarnation;
-  if (isTooOld({ reply }) && incarnation !== undefined) {
-    room.oldBolts.set(peer, incarnation);
-    // It may have gone back to that release, and then nothing would ever renew the table from before.
-    room.tables.delete(peer);
-  }
   if (reply?.type !== "agent-tables" || reply.parts.length === 0) return [];
   return requests.flatMap((request, at) => {
     const part = reply.parts[at];
-    if (part !== undefined && hasLostFacts(part, peer, request.author, world)) return [];
     const goesOn = part === undefined || (takePart(room, peer, request, part) && part.version === null);
     return (goesOn ? tableRequestFor(room, request.author) : null) ?? [];
   });
-}
-
-/** A relay of 0.2.0 drops the host facts. Its entries would stay as they are until they change, so others are asked. */
-function hasLostFacts({ entries }: TablePart, relay: BoltId, author: BoltId, { roster }: World): boolean {
-  const { level } = facts.address;
-  const lacksThem = (bolt: BoltId): boolean =>
-    isTooOld({
-      version: roster.profile(bolt)?.message.softwareVersion ?? "",
-      needed: versionOfLevel(level),
-      ifUnknown: true,
-    });
-  return lacksThem(relay) && !lacksThem(author) && entries.some(({ agent }) => (agent?.level ?? level) >= level);
 }
 
 /**

@@ -1,9 +1,7 @@
 /**
- * Works out the failures of a bolt that is silent, or of an older release that keeps no series of failures. They are
- * read from its newest runs: a silent bolt's from the copy at its standby, and an older bolt's from that bolt itself.
+ * Works out the failures of a silent bolt from its newest runs, in the copy at its standby.
  *
  *   a copy:         pages of the newest runs that failed --> the same for degraded ones --> earlier runs
- *   an older bolt:  its rows of failed envoys --> pages of failed runs --> the same for degraded ones --> earlier runs
  *
  * Only a few pages are read of each kind, so in a large fleet a series is known from its last runs alone.
  */
@@ -11,15 +9,13 @@ import { isServedRow, type SourcedRow } from "../../fleet-model/fleet-row.ts";
 import type { RunPosition } from "../../fleet-model/run.ts";
 import { failedIn, failuresOf, isTraced, tracedBack, type RunFailures } from "../../fleet-model/run-series.ts";
 import { append } from "../../kernel/collections.ts";
-import type { BoltId, EnvoyId } from "../../kernel/id.ts";
+import type { BoltId } from "../../kernel/id.ts";
 import { runPageMax } from "../../protocol/durable.ts";
-import { allEnvoys, envoyPageMax } from "../../protocol/envoys.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
 import type { FailurePart, FailureQuery, PeerRun, RunQuery } from "../../protocol/runs.ts";
 import type { CallId } from "../context.ts";
 import { askCopy } from "./copied-runs.ts";
 import { countFailing, keepFirst, noFailures } from "./failure-tally.ts";
-import { compareByPlacement } from "./merging.ts";
 import { positionOf } from "./runs.ts";
 import type { QueryContext, QueryRoom, RunReading } from "./state.ts";
 import { invariant } from "../../kernel/assert.ts";
@@ -35,22 +31,11 @@ export function newReading(call: CallId, bolt: BoltId): RunReading {
     call,
     bolt,
     status: "failed",
-    awaited: "runs",
     page: 0,
-    rows: null,
-    listed: 0,
     isCut: false,
     newest: new Map(),
     earlier: new Map(),
   };
-}
-
-export function askForRows(reading: RunReading, ctx: QueryContext): void {
-  const { call, bolt, status } = reading;
-  reading.awaited = "envoys";
-  const order = { sort: "last-run", descending: true, after: null } as const;
-  const query = { filter: { ...allEnvoys, status }, ...order, limit: envoyPageMax, at: null };
-  ctx.askAgain(call, bolt, { type: "envoys", query });
 }
 
 /** Returns false if no copy can be reached. */
@@ -73,31 +58,19 @@ function queryOf(status: Status | null, after: RunPosition | null): RunQuery {
  *   null         `earlier`   only shorten a series   the end
  */
 export function takeRuns(room: QueryRoom, reading: RunReading, reply: PeerReply, ctx: QueryContext): boolean {
-  const { call, bolt, newest } = reading;
-  // A refusal ends the reading, and so does a reply out of turn: rows count as no page, so they could come forever.
-  if ((reply.type !== "envoys" && reply.type !== "runs") || reply.type !== reading.awaited) {
+  const { newest } = reading;
+  if (reply.type !== "runs") {
     reading.isCut = true;
     return false;
   }
   room.ownFleet.upToDate(ctx.world);
   const { ranking } = listingOf(room, ctx.world);
-  if (reply.type === "envoys") {
-    // An envoy with a higher placement in another fleet has moved, and would otherwise be counted at both bolts.
-    const counts = (one: SourcedRow): boolean => compareByPlacement(one, ranking.rowOf(one.row.envoy) ?? one) >= 0;
-    const rows = reply.rows.filter((row) => isServedRow(row) && counts({ row, bolt }));
-    reading.rows = new Map(rows.map((row) => [row.envoy, row]));
-    reading.listed += rows.length;
-    reading.isCut ||= reply.more;
-    reading.awaited = "runs";
-    ctx.askAgain(call, bolt, { type: "runs", query: queryOf(reading.status, null) });
-    return true;
-  }
   for (const { envoy, hostname, run } of reply.runs) {
     // This is 0 for an envoy that is not in `newest`, so `earlier` gets runs of failing envoys only.
     const highest = newest.get(envoy)?.run.number ?? 0;
     if (reading.status === null) {
       if (run.number < highest) append(reading.earlier, envoy, failuresOf(run));
-    } else if (hostname !== null && run.number >= highest && isNewest(reading, envoy, run.number, ranking.rowOf(envoy)))
+    } else if (hostname !== null && run.number >= highest && isNewest(reading, run.number, ranking.rowOf(envoy)))
       newest.set(envoy, { envoy, hostname, run });
   }
   const last = reply.runs.at(-1);
@@ -112,23 +85,16 @@ export function takeRuns(room: QueryRoom, reading: RunReading, reply: PeerReply,
     if (reading.status === null && !lacksSome(reading)) return false;
   }
   invariant((after === null) === (reading.page === 0), "the cursor of a reading disagrees with its page number");
-  // A copy selects the newest runs itself (`newestOnly`), so it is never asked for rows.
-  if (reading.rows === null) {
-    const isAsked = askForCopiedRuns(reading, after, ctx);
-    reading.isCut ||= !isAsked;
-    return isAsked;
-  }
-  // An older bolt cannot, so "degraded" begins with its rows too: `isNewest` needs their `lastRun`.
-  if (after === null && reading.status !== null) askForRows(reading, ctx);
-  else ctx.askAgain(call, bolt, { type: "runs", query: queryOf(reading.status, after) });
-  return true;
+  const isAsked = askForCopiedRuns(reading, after, ctx);
+  reading.isCut ||= !isAsked;
+  return isAsked;
 }
 
 /** Whether further runs of the kind that is being read may add to the answer. */
 function lacksSome(reading: RunReading): boolean {
-  const { status, rows, newest } = reading;
+  const { status, newest } = reading;
   if (status === null) return [...newest.values()].some((one) => !isTraced(failuresIn(reading, one)));
-  return rows === null || [...rows.keys()].some((envoy) => !newest.has(envoy));
+  return true;
 }
 
 function failuresIn({ earlier }: RunReading, { envoy, run }: Pick<PeerRun, "envoy" | "run">): RunFailures {
@@ -137,14 +103,13 @@ function failuresIn({ earlier }: RunReading, { envoy, run }: Pick<PeerRun, "envo
 }
 
 /** A copy may be newer than the rows held here, so these only rule out runs that were followed by another. */
-function isNewest({ bolt, rows }: RunReading, envoy: EnvoyId, number: number, best: SourcedRow | undefined): boolean {
-  if (rows !== null) return rows.get(envoy)?.lastRun === number;
+function isNewest({ bolt }: RunReading, number: number, best: SourcedRow | undefined): boolean {
   return best === undefined || (best.bolt === bolt && isServedRow(best.row) && best.row.lastRun <= number);
 }
 
 /** What the bolt would have replied. `held` is the number of its failing envoys by the rows held here. */
 export function partOf(reading: RunReading, query: FailureQuery, held: number): FailurePart {
-  const { newest, listed, isCut } = reading;
+  const { newest, isCut } = reading;
   const tally = noFailures();
   for (const { envoy, hostname, run } of newest.values())
     countFailing(tally, query, { envoy, hostname, failures: failuresIn(reading, { envoy, run }) });
@@ -152,6 +117,6 @@ export function partOf(reading: RunReading, query: FailureQuery, held: number): 
     const run = newest.get(row.envoy)?.run;
     return { ...row, detail: (run && failedIn(run).get(row.resource)) ?? "" };
   });
-  const failing = Math.max(newest.size, listed, isCut ? held : 0);
+  const failing = Math.max(newest.size, isCut ? held : 0);
   return { rows, more: tally.more, failing, matching: tally.matching, isRead: !isCut && failing === newest.size };
 }

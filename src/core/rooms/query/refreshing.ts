@@ -86,7 +86,7 @@ export function onRefreshed(
   ctx: QueryContext,
 ): void {
   if (!outcome.ok) room.refreshing.watched.delete(bolt);
-  else if (step.type === "table") takeTables(room, bolt, [step.request], outcome, ctx.world);
+  else if (step.type === "table") takeTables(room, bolt, [step.request], outcome);
   else if (takeStep(room, bolt, step, outcome.reply, ctx)) return;
   room.refreshing.awaited.delete(bolt);
   answerIfDone(room, ctx);

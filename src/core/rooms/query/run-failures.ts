@@ -1,11 +1,10 @@
 /**
  * Answers which resources fail now, and which envoys. Every bolt is asked, and judges its own envoys (own-failures.ts);
- * the replies are added up. For a silent bolt, or one of an earlier release, failures-from-runs.ts steps in.
+ * the replies are added up. For a silent bolt, failures-from-runs.ts steps in.
  */
 import { compareKeys } from "../../fleet-model/fleet-row.ts";
 import { wholeRun, type SeriesStart } from "../../fleet-model/run-series.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import { isTooOld } from "../../kernel/too-old.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import type { EnvoySource } from "../../protocol/envoys.ts";
 import { failureRowsMax, type FailingEnvoy, type FailingSince, type FailurePart } from "../../protocol/runs.ts";
@@ -14,7 +13,7 @@ import type { MemberReply } from "../gather.ts";
 import { decodeEnvoyCursor, encodeEnvoyCursor } from "./cursors.ts";
 import { sourcesOf } from "./envoy-answers.ts";
 import { addResource, keepFirst, noFailures } from "./failure-tally.ts";
-import { askForCopiedRuns, askForRows, newReading, partOf, takeRuns } from "./failures-from-runs.ts";
+import { askForCopiedRuns, newReading, partOf, takeRuns } from "./failures-from-runs.ts";
 import { strandedEnvoys } from "./missing-runs.ts";
 import { scanFailures } from "./own-failures.ts";
 import * as refusals from "./refusals.ts";
@@ -71,13 +70,10 @@ export function takeFailures(
 ): boolean {
   const reading = readings.get(bolt);
   if (reply !== null && reading !== undefined) return takeRuns(room, reading, reply, ctx);
-  const isOlder = isTooOld({ reply });
-  if (reply !== null && !isOlder) return false;
+  if (reply !== null) return false;
   const begun = newReading(call, bolt);
   readings.set(bolt, begun);
-  if (!isOlder) return askForCopiedRuns(begun, null, ctx);
-  askForRows(begun, ctx);
-  return true;
+  return askForCopiedRuns(begun, null, ctx);
 }
 
 interface SourcedPart extends FailurePart {

@@ -14,7 +14,6 @@ import {
 } from "../../protocol/runs.ts";
 import type { EnvoySource } from "../../protocol/envoys.ts";
 import { wallText } from "../../kernel/time.ts";
-import { isTooOld } from "../../kernel/too-old.ts";
 import type { CallId, World } from "../context.ts";
 import { whyMissing, type MemberReply } from "../gather.ts";
 import { sourcesOf } from "./envoy-answers.ts";
@@ -89,8 +88,7 @@ function numbersBefore(end: number, all: readonly (readonly RunHour[])[]): Pick<
 function sourceOf(one: MemberReply, fromMs: number, world: World): EnvoySource {
   const { bolt, reply } = one;
   if (reply?.type !== "run-hours") {
-    const isOlder = isTooOld({ reply });
-    return missingSource(bolt, isOlder ? "its release does not count runs" : whyMissing(one), world);
+    return missingSource(bolt, whyMissing(one), world);
   }
   const sinceMs = reply.countedSinceMs ?? 0;
   return { ...liveSource(bolt, world), why: sinceMs > fromMs ? `it counts only since ${wallText(sinceMs)}` : null };

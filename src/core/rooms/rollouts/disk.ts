@@ -54,7 +54,6 @@ export function savedState(settings: ReadonlyMap<string, string>): RolloutsState
     reports: new Map(),
     told: null,
     askedAt: null,
-    tooOld: new Set(),
     fetching: new Set(),
     downloads: new Map(),
     isActing: false,

@@ -85,8 +85,8 @@ export function isBack(scene: Scene, bolt: BoltId): boolean {
 
 /** Whether another bolt has reported of the candidate, and can be expected to go on. */
 export function isReporting(scene: Scene, bolt: BoltId): boolean {
-  const { reports, tooOld } = scene.room.state;
-  if (!scene.world.links.has(bolt) || tooOld.has(bolt)) return false;
+  const { reports } = scene.room.state;
+  if (!scene.world.links.has(bolt)) return false;
   return progressOf(scene, bolt) !== undefined && reports.get(bolt)?.isIdle !== true;
 }
 

@@ -71,7 +71,7 @@ export function askForReports(scene: Scene, ctx: RolloutsContext): void {
   const peer = [...links].sort()[ctx.random.below(links.size)];
   const isLate = now - (state.followedAt ?? now) >= config.tier1Us;
   const mayFetch = (bolt: BoltId): boolean =>
-    state.fetching.has(bolt) || (isLate && progressOf(scene, bolt) === undefined && !state.tooOld.has(bolt));
+    state.fetching.has(bolt) || (isLate && progressOf(scene, bolt) === undefined);
   const slow = [...passed.keys()].filter((bolt) => bolt !== peer && links.has(bolt) && mayFetch(bolt));
   const ask = (bolt: BoltId, of: readonly BoltId[]): void =>
     ctx.call({ bolt }, { type: "rollout-reports", reports: [], wanted: of, ...ownRoles(state) }, timeout, {

@@ -3,14 +3,12 @@ import { firstTexts } from "../../kernel/collections.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import {
   rolesReportLimits,
-  rolesVersion,
   type RoleCounts,
   type RolesOutcome,
   type RolesReport,
 } from "../../protocol/rollout-roles.ts";
-import { isOldBolt } from "../old-bolts.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
-import { heededBolts, isReporting, otherBolts } from "./gate.ts";
+import { isReporting, otherBolts } from "./gate.ts";
 import type { Scene } from "./rollout.ts";
 import type { Roles, RolloutsState } from "./state.ts";
 import { failureOf, isTriedBoot, refusalOf, type Watch } from "./watch-state.ts";
@@ -20,9 +18,9 @@ const namedMax = 10;
 const nobody: RoleCounts = { baked: 0, baking: 0, lost: 0, vanished: 0, boots: 0, booted: 0 };
 const countNames = Object.keys(nobody) as readonly (keyof RoleCounts)[];
 
-/** Whether losses are excused and first boots tried. An earlier release would not pause for either. */
+/** Whether losses are excused and first boots tried. */
 export function judgesByRole(scene: Scene): boolean {
-  return scene.rollout.hasBudgets && !heededBolts(scene).some((bolt) => isOldBolt(bolt, scene.world, rolesVersion));
+  return scene.rollout.hasBudgets;
 }
 
 /** The watches of ephemeral machines that have the candidate. */

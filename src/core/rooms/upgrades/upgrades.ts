@@ -19,7 +19,6 @@ import type { EnvoyId } from "../../kernel/id.ts";
 import { cover } from "../../kernel/coverage.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { after, ofMs, type Micros } from "../../kernel/time.ts";
-import { isTooOld } from "../../kernel/too-old.ts";
 import type { FileOutcome, FilePartRequest } from "../../protocol/files.ts";
 import type { UpgradeOrder, UpgradeReport, UpgradeRequest } from "../../protocol/upgrades.ts";
 import { findBolt, ownName } from "../../roster/names.ts";
@@ -223,7 +222,5 @@ function onRelayed(call: CallId, name: string, outcome: CallOutcome, ctx: Contex
     const message = `The bolt ${name} gives no answer (${noAnswerText(outcome)}).`;
     return ctx.refuse(call, { code: "OWNER_UNAVAILABLE", message, next: "vigocli spanner status" });
   }
-  const message = `The bolt ${name} runs a release that cannot upgrade agents.`;
-  const tooOld: Refusal = { code: "BOLT_TOO_OLD", message, next: "upgrade that bolt first" };
-  ctx.refuse(call, isTooOld({ refusal: reply.refusal }) ? tooOld : reply.refusal);
+  ctx.refuse(call, reply.refusal);
 }

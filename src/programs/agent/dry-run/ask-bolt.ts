@@ -21,7 +21,6 @@ const timeoutMs = 10_000;
 const searchMs = 15_000;
 
 const noAnswer = "NO_ANSWER";
-const boltTooOld = "BOLT_TOO_OLD";
 
 /** The reply; without one, `wait` with the reason. */
 export async function askBolt(send: Send, endpoint: BoltEndpoint, question: DryRunQuestion): Promise<AgentReply> {
@@ -31,15 +30,7 @@ export async function askBolt(send: Send, endpoint: BoltEndpoint, question: DryR
     const reply = decodeAgentReply(response.reply, createEd25519());
     return reply instanceof Malformed ? { type: "wait", retryMs: 0, refusal: silence(reply.message) } : reply;
   }
-  if (!("isUnknownMethod" in response)) return { type: "wait", retryMs: 0, refusal: silence(response.detail) };
-  const message = "The bolt of this machine runs 0.1-alpha, which gives no policy for a dry run.";
-  const refusal = {
-    code: boltTooOld,
-    message,
-    value: endpoint.addresses.join(", "),
-    next: "upgrade that bolt",
-  } as const;
-  return { type: "refused", refusal };
+  return { type: "wait", retryMs: 0, refusal: silence(response.detail) };
 }
 
 /** The catalog of this machine in a published policy. Version null: the live one. */

@@ -122,9 +122,7 @@ function addRevoke(group: Command, host: CliHost): void {
     const name = nameIn(args, revokedName);
     const also = cascade ? " and what was made with it" : "";
     await session.confirm(`Revoke the access of ${name}${also}?`, dryRun);
-    // Servers of earlier releases refuse a field that they do not know.
-    const input = cascade ? { name, cascade, dryRun } : { name, dryRun };
-    const revoked = await session.ask("auth-token-revoke", input);
+    const revoked = await session.ask("auth-token-revoke", { name, cascade, dryRun });
     const { info, created, made, admitted, gaps, groups, signIns, namesakes } = revoked;
     showOutcome(session, {
       ...revokedWords(revoked, cascade),
@@ -183,7 +181,6 @@ function signInLines({ signIns, namesakes = [] }: Answer<"auth-token-revoke">): 
 
 /**
  * The notes after a token was revoked: which invites and tokens were made with it, and which of those are still valid.
- * A server of an earlier release sends no `made`, but only the names of access tokens in `created`.
  */
 function madeLines(revoked: Answer<"auth-token-revoke">): string[] {
   const { info, created, made, admitted = [], gaps = [], groups = [], signIns, dryRun } = revoked;

@@ -13,7 +13,6 @@ import { boundedInput } from "../bounded-input.ts";
 import type { Ask, CliHost } from "../host.ts";
 import { jobToken, type JobSource } from "./job-token.ts";
 import { loginPath, storeLogin, type Login } from "./logins.ts";
-import { isTooOld } from "../../../core/kernel/too-old.ts";
 
 interface Context {
   readonly host: CliHost;
@@ -72,9 +71,7 @@ async function call<Route extends keyof SignInAnswers>(
 ): Promise<SignInAnswers[Route]> {
   const answer = await new AdminClient({ ...target, token: "none", timeoutMs }).signIn(route, body);
   if (!("refusal" in answer)) return answer;
-  if (!isTooOld({ atNewRoute: answer.refusal })) throw new Refused(answer.refusal);
-  const message = "This server's release knows no identity providers.";
-  throw new Refused({ code: "SIGN_IN_OFF", message, next: "upgrade it, or log in with --token-file" });
+  throw new Refused(answer.refusal);
 }
 
 /**

@@ -29,8 +29,6 @@ import { hexOfBytes } from "../../admin-api/words.ts";
 import { sendFiles } from "../policy/folder-publish.ts";
 import { serverReader } from "../policy/policy-diff.ts";
 import {
-  askWithGit,
-  askWithNewer,
   confirmPublish,
   showDryRun,
   showPublished,
@@ -90,9 +88,7 @@ export async function release(session: Session, order: ReleaseOrder): Promise<Pu
   const send = async (policy: Policy, more: object): Promise<Published> => {
     const known = { ...input, policy: hexOfBytes(encodePolicy(policy)), ...more };
     const newer = rollback === undefined ? undefined : { rollback };
-    const answer = await askWithGit(options, (git) =>
-      askWithNewer(newer, (rest) => session.ask("config-release", { ...known, ...git, ...rest })),
-    );
+    const answer = await session.ask("config-release", { ...known, ...options.git, ...newer });
     return withWarnings({ ...answer, ...policyDifference(live.policy, draft) }, order.warned ?? {});
   };
   // --tree takes the digest without signatures, because that of the whole policy changes with each signature.

@@ -30,7 +30,6 @@ import {
 import { reportBackup } from "./report.ts";
 import { checkUnpackedBackup, temporaryFolder } from "./restore.ts";
 import { deleteOld, keptName } from "./retention.ts";
-import { isTooOld } from "../../../core/kernel/too-old.ts";
 
 /** The time for the server to make its snapshot. --timeout replaces it, and bounds the download too. */
 const defaultTimeoutMs = 3_600_000;
@@ -183,10 +182,6 @@ async function* archiveOf(session: Session): AsyncGenerator<Uint8Array> {
     yield* new AdminClient({ ...targetOf(options, host), timeoutMs }).download("/api/v1/backup", deadline);
   } catch (caught) {
     const refusal = refusalIn(caught);
-    if (isTooOld({ atNewRoute: refusal })) {
-      const message = "This server's release is too old to be backed up while it runs.";
-      throw new Refused({ code: "BOLT_TOO_OLD", message, next: "stop vigosrv, then repeat this command on its host" });
-    }
     if (refusal.code !== "UNREACHABLE" || options.server !== undefined) throw caught;
     yield* archiveOfStopped(session);
   }

@@ -13,7 +13,6 @@ import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { localConfig } from "../server/local-server.ts";
 import { refusalIn, type Session } from "../session.ts";
 import { takeDataDir } from "./backup-file.ts";
-import { isTooOld } from "../../../core/kernel/too-old.ts";
 
 /** `failure` is null for a good backup. A report that does not arrive is a warning, and fails no backup. */
 export async function reportBackup(session: Session, failure: Refusal | null, isRegular: boolean): Promise<void> {
@@ -25,8 +24,7 @@ export async function reportBackup(session: Session, failure: Refusal | null, is
     });
   } catch (caught) {
     const refusal = refusalIn(caught);
-    // A server of an earlier release has no such check, and after a failure the command ends with its own refusal.
-    if (!isTooOld({ atNewRoute: refusal }) && failure === null)
+    if (failure === null)
       session.note(
         `Warning: the server did not record this backup, so its backup check will not count it. ${refusal.message}`,
       );

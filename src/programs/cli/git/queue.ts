@@ -11,7 +11,7 @@ import { hasRoomForCommit } from "../../../core/protocol/version-comment.ts";
 import { rowLimits } from "../../../core/roster/row.ts";
 import { isServerAway, showOutcome } from "../actions.ts";
 import { readOwnStacks } from "../authors/live.ts";
-import { tooOldToQueue, type Published, type PublishOptions } from "../policy/publish-output.ts";
+import { type Published, type PublishOptions } from "../policy/publish-output.ts";
 import { Wait, type Look } from "../rollout/wait.ts";
 import {
   isOf,
@@ -37,7 +37,6 @@ import {
   type Seen,
 } from "./queue-moves.ts";
 import { carrierOf, reinstatedBy, type Job } from "./queue-place.ts";
-import { isTooOld } from "../../../core/kernel/too-old.ts";
 
 export interface Publisher {
   /** Publishes the folder, and prints the outcome. Null after a dry run or a proposal. */
@@ -122,7 +121,6 @@ class QueuedJob implements Job {
   async #see(): Promise<Seen> {
     const history = commitHistory(await askVersions(this.#session));
     const { rollout } = await this.#session.ask("rollout-status", {});
-    if (rollout !== null && isTooOld({ newField: rollout.checkinMs })) throw new Refused(tooOldToQueue);
     return { history, rollout };
   }
 

@@ -173,10 +173,7 @@ function showEntries(
 }
 
 function noteBasis(session: Session, page: Answer<"events">): void {
-  const { withoutJournal } = page;
   for (const note of copyNotes(page)) session.note(note);
-  if (withoutJournal.length > 0)
-    session.note(`These bolts run 0.1-alpha, and so are without a journal: ${withoutJournal.join(", ")}.`);
 }
 
 /** The time of the newest entry of any kind. The bolts' clocks decide, since this machine's may differ from them. */

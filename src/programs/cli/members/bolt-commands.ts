@@ -348,8 +348,6 @@ interface RemoveOptions extends MutationOptions {
   readonly cut: readonly string[];
   readonly removalsSince?: string;
   readonly recoveryKeyFile?: string;
-  readonly signHere: boolean;
-  readonly sendKey?: boolean;
 }
 
 function addRemove(group: Command, host: CliHost): void {
@@ -365,9 +363,8 @@ function addRemove(group: Command, host: CliHost): void {
       [],
     )
     .option("--removals-since <time>", "with --cut: undo its removals of machines from this time on, not from that row")
-    .option("--recovery-key-file <file>", "a file with the recovery key, which is sent only to a server of 0.1-alpha")
-    .option("--sign-here", "never send the recovery key, whatever the server says of its release", false)
-    .option("--send-key", "with --server and without a question: send it to a server of 0.1-alpha", false);
+    .option("--recovery-key-file <file>", "a file with the recovery key, which is never sent")
+    .option("--sign-here", "has no effect: the removal is always signed here", false);
   withExample(
     command,
     "vigocli spanner bolt remove west-1 --dry-run",
@@ -437,9 +434,7 @@ export async function removeBolt(session: Session, bolt: string, options: Remove
   // With a recovery key, removeByRecoveryKey asks for the confirmation itself.
   if (key === null && !dryRun) await confirmRemoval(session, bolt, "Its key");
   const input = { bolt, cut: cut.length === 0 ? null : [...cut], dryRun };
-  const removed = await (key === null
-    ? session.ask("remove", input)
-    : removeByRecoveryKey(session, input, key, options));
+  const removed = await (key === null ? session.ask("remove", input) : removeByRecoveryKey(session, input, key));
   preview.show();
   return { ...removed, warnings: preview.warnings };
 }

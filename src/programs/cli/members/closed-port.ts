@@ -1,12 +1,8 @@
 /** The last look of a join: whether the other bolts can dial the server that has joined. */
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
 import type { ChangeWarning } from "../../../adapters/wording/preview-text.ts";
-import { isTooOld } from "../../../core/kernel/too-old.ts";
 import { refusalIn, type Session } from "../session.ts";
 import { pauseMs, triesMax } from "../standby/pair-session.ts";
-
-/** The first release that probes the ports of its peers. */
-const probingVersion = "0.6.0";
 
 /** Waits briefly for the first bolt that has tried. The join is done, so neither a refusal nor Ctrl-C fails it. */
 export async function closedPortWarnings(session: Session): Promise<ChangeWarning[]> {
@@ -21,8 +17,7 @@ export async function closedPortWarnings(session: Session): Promise<ChangeWarnin
   return [];
 }
 
-function isVerdictAwaited({ bolts, self }: StatusJson): boolean {
+function isVerdictAwaited({ bolts }: StatusJson): boolean {
   if (bolts.some(({ reachesThisBolt }) => reachesThisBolt !== undefined)) return false;
-  const canProbe = bolts.filter(({ version }) => !isTooOld({ version: version ?? "", needed: probingVersion }));
-  return canProbe.some(({ id }) => id === self) && canProbe.length > 1;
+  return bolts.length > 1;
 }

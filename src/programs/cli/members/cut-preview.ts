@@ -3,9 +3,8 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { whatCutTakes } from "../journal/what-goes.ts";
-import { refusalIn, type Answer, type Session } from "../session.ts";
+import { type Answer, type Session } from "../session.ts";
 import { loadRecoveryKey } from "./recovery-key.ts";
-import { isTooOld } from "../../../core/kernel/too-old.ts";
 
 /** Undefined if the server cannot tell: it runs an earlier release, or lacks a row of the cut. */
 type Preview = Answer<"remove">["preview"];
@@ -31,16 +30,11 @@ export async function askPreview(
 ): Promise<Preview> {
   const input = { bolt, cut: [...cut], dryRun: true };
   if (keyFile === undefined) return (await session.ask("remove", input)).preview;
-  try {
-    const answer = await session.ask("remove-draft", {
-      ...input,
-      recoveryKey: loadRecoveryKey(keyFile, session.host).id,
-    });
-    return "payload" in answer ? undefined : answer.preview;
-  } catch (caught) {
-    if (isTooOld({ atNewRoute: refusalIn(caught) })) return undefined;
-    throw caught;
-  }
+  const answer = await session.ask("remove-draft", {
+    ...input,
+    recoveryKey: loadRecoveryKey(keyFile, session.host).id,
+  });
+  return "payload" in answer ? undefined : answer.preview;
 }
 
 /** Prints the preview. Throws `Refused` if the cut leaves no member, since nobody could invite the others again. */

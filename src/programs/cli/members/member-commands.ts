@@ -26,7 +26,6 @@ import { addRecoveryCommands } from "./recovery-commands.ts";
 import { makeRecoveryKey, parsePublicHalf } from "./recovery-key.ts";
 import { keepable } from "./server-keys.ts";
 import { openSecretOutput } from "../access/secret-output.ts";
-import { isTooOld } from "../../../core/kernel/too-old.ts";
 
 export interface Outputs {
   readonly "spanner init": Mutation<"init", "genesis" | "recoveryKey" | "recoverySeed"> & {
@@ -99,11 +98,7 @@ export async function foundSpanner(session: Session, { dryRun, recoveryOut }: In
   const made = dryRun ? null : makeRecoveryKey();
   let founded;
   try {
-    founded = await session.ask("init", { dryRun, ...(made && { recoveryKey: made.id }) }).catch((caught: unknown) => {
-      if (!(caught instanceof Refused) || !isTooOld({ refusal: caught.refusal })) throw caught;
-      session.note("This server runs 0.1-alpha, and makes the recovery key itself.");
-      return session.ask("init", { dryRun });
-    });
+    founded = await session.ask("init", { dryRun, ...(made && { recoveryKey: made.id }) });
   } catch (caught) {
     // If only the answer was lost, the spanner may exist with this recovery key, so the key must not be thrown away.
     if (made !== null && caught instanceof ClientRefused && caught.isPerhapsDone) {

@@ -17,7 +17,7 @@ import {
   type MutationOptions,
 } from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import { explainOldServer, loadRecoveryKey, makeRecoveryKey } from "./recovery-key.ts";
+import { loadRecoveryKey, makeRecoveryKey } from "./recovery-key.ts";
 import { badUsage, type Answer, type Session } from "../session.ts";
 import { openSecretOutput } from "../access/secret-output.ts";
 
@@ -54,7 +54,7 @@ export function addRecoveryCommands(spanner: Command, host: CliHost): void {
 }
 
 function askRecovery(session: Session): Promise<Answer<"recovery-show">> {
-  return session.ask("recovery-show", {}).catch(explainOldServer);
+  return session.ask("recovery-show", {});
 }
 
 async function showKey(session: Session, { recoveryKeyFile }: Pick<ReplaceOptions, "recoveryKeyFile">): Promise<void> {
@@ -84,7 +84,7 @@ async function replaceKey(session: Session, options: ReplaceOptions): Promise<vo
   if (lost === (recoveryKeyFile !== undefined))
     throw badUsage("This needs either --recovery-key-file or --lost.", "spanner recovery replace", example);
   const former = recoveryKeyFile === undefined ? null : loadRecoveryKey(recoveryKeyFile, session.host);
-  await session.confirm("Replace the recovery key? No server of 0.1-alpha can join afterwards.", dryRun);
+  await session.confirm("Replace the recovery key?", dryRun);
   const current = await askRecovery(session);
   const next = makeRecoveryKey();
   const genesis = current.genesis as RowId;

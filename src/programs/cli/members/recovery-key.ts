@@ -15,7 +15,6 @@ import type { CliHost } from "../host.ts";
 import type { Answer, Session } from "../session.ts";
 import { confirmRemoval } from "../journal/what-goes.ts";
 import { fileInput } from "../bounded-input.ts";
-import { isTooOld } from "../../../core/kernel/too-old.ts";
 
 export interface RecoveryKey extends Signer {
   /** The secret half, 64 hex digits. */
@@ -67,22 +66,10 @@ interface Removal {
 export type Removed = Answer<"remove-signed">;
 
 /**
- * Removes a bolt with the recovery key: the server drafts the REMOVE row, and vigocli checks and signs it. A server of
- * an older release cannot draft, and may be sent the key itself instead.
+ * Removes a bolt with the recovery key: the server drafts the REMOVE row, and vigocli checks and signs it.
  */
-export async function removeByRecoveryKey(
-  session: Session,
-  removal: Removal,
-  key: RecoveryKey,
-  { signHere, sendKey = false }: { readonly signHere: boolean; readonly sendKey?: boolean },
-): Promise<Removed> {
-  // `drafted` is null for an old server, unless --sign-here forbids sending the key. A current server answers a dry run
-  // with its outcome, and a real removal with the `payload` to sign.
-  const drafted = await session
-    .ask("remove-draft", { ...removal, recoveryKey: key.id })
-    .catch((caught: unknown) => (!signHere && isOldServer(caught) ? null : explainOldServer(caught)));
-  if (drafted === null && !sendKey) requirePersonToAsk(session);
-  if (drafted === null) return removeAtOldServer(session, removal, key);
+export async function removeByRecoveryKey(session: Session, removal: Removal, key: RecoveryKey): Promise<Removed> {
+  const drafted = await session.ask("remove-draft", { ...removal, recoveryKey: key.id });
   if (removal.dryRun && !("payload" in drafted)) return drafted;
   if (removal.dryRun || !("payload" in drafted)) {
     const message = "The server confused a removal with its dry run; nothing was signed.";
@@ -102,31 +89,6 @@ export async function removeByRecoveryKey(
 }
 
 /**
- * Refuses to send the recovery key to a remote server that seems to run 0.1-alpha, unless a person at a terminal is
- * asked first. A stolen server can pose as an old one to get the key, and `--yes` only confirmed the removal.
- */
-function requirePersonToAsk({ options, host }: Session): void {
-  if (options.server === undefined || (host.canConfirm && options.yes !== true)) return;
-  const message = "This server appears to run 0.1-alpha, which needs the recovery key itself. The key was not sent.";
-  const next =
-    "use an upgraded bolt. If this server really is that old and you control it, repeat the command with --send-key";
-  throw new Refused({ code: "BOLT_TOO_OLD", message, next });
-}
-
-/**
- * Removes a bolt at a server of 0.1-alpha, which has to be sent the recovery key. It needs the key even for a dry run,
- * so on a terminal a dry run asks for confirmation too.
- */
-async function removeAtOldServer(session: Session, removal: Removal, { seed }: RecoveryKey): Promise<Removed> {
-  const { bolt, dryRun } = removal;
-  session.note("This server appears to run 0.1-alpha, which has to be sent the recovery key itself.");
-  session.note("Once all bolts are upgraded, replace a key that was sent: vigocli spanner recovery replace");
-  const question = dryRun ? "Send the key for a dry run?" : `Send the key, and remove ${bolt} for good?`;
-  await session.confirm(question, dryRun && !session.host.canConfirm);
-  return session.ask("remove", { ...removal, recoverySeed: seed });
-}
-
-/**
  * The key of the bolt that the draft removes. Throws `Refused` if the draft is not the requested removal. If the user
  * gave a name instead of a key, the server is trusted to have looked it up.
  */
@@ -138,18 +100,4 @@ function targetIn(draft: Uint8Array, { bolt, cut }: Removal): string {
     return body.target;
   const message = "The server asked for a signature on something other than this removal; nothing was signed.";
   throw new Refused({ code: "ANSWER_INVALID", message, value: bolt, next: "ask another bolt, with --server" });
-}
-
-function isOldServer(caught: unknown): boolean {
-  return caught instanceof Refused && isTooOld({ atNewRoute: caught.refusal });
-}
-
-/**
- * Rewords the refusal of a server of 0.1-alpha, which cannot replace the recovery key. Any other error is thrown as it
- * is.
- */
-export function explainOldServer(caught: unknown): never {
-  if (!isOldServer(caught)) throw caught;
-  const message = "This server runs 0.1-alpha, which has to be sent the recovery key and cannot replace it.";
-  throw new Refused({ code: "BOLT_TOO_OLD", message, next: "ask an upgraded bolt, with --server" });
 }

@@ -3,7 +3,6 @@ import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { refusalIn, type Answer, type Session } from "../session.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
-import { isTooOld } from "../../../core/kernel/too-old.ts";
 
 export type UndoneRemovals = Pick<Answer<"removals-undo">, "count" | "envoys">;
 
@@ -27,9 +26,8 @@ export async function undoRemovals(
     return count === 0 ? null : { count, envoys };
   } catch (caught) {
     const refusal = refusalIn(caught);
-    const where = isTooOld({ atNewRoute: refusal }) ? "an upgraded member" : "a member, first with --dry-run";
     session.note(
-      `Warning: any machines removed at that bolt after the cut could not be restored. Repeat this command at ${where}. ${refusal.message}`,
+      `Warning: any machines removed at that bolt after the cut could not be restored. Repeat this command at a member, first with --dry-run. ${refusal.message}`,
     );
     return null;
   }

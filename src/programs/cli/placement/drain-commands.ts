@@ -31,7 +31,6 @@ import { Preview, type Warned } from "../members/preview.ts";
 import { awaitUnmarked } from "./back-in-service.ts";
 import type { CliHost } from "../host.ts";
 import { rateOf } from "../option-values.ts";
-import { runsLeftText } from "../../../adapters/status/runs-left.ts";
 import { offlineMoversNote } from "./offline-movers.ts";
 
 export interface Outputs {
@@ -108,8 +107,6 @@ function addDrain(group: Command, host: CliHost): void {
     const { report } = await session.ask("drain", { bolt, to: to ?? null, rate, dryRun });
     const status = await askStatus(session);
     const name = nameOf(status, report.bolt);
-    const runsLeft = runsLeftText(report.plan, status.bolts);
-    if (runsLeft !== null) session.note(`Warning: ${runsLeft}`);
     preview.show();
     const would = `hand the ${countText(report.left, "envoy")} of ${name} over, ${rate} a second`;
     if (dryRun || !(wait || session.options.watch)) {

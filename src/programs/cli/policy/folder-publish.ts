@@ -17,7 +17,6 @@ import { readOwnStacks } from "../authors/live.ts";
 import { refusalIn, type Session } from "../session.ts";
 import { serverReader } from "./policy-diff.ts";
 import {
-  askWithGit,
   confirmPublish,
   showDryRun,
   showPublished,
@@ -25,7 +24,6 @@ import {
   type Published,
   type PublishOptions,
 } from "./publish-output.ts";
-import { isTooOld } from "../../../core/kernel/too-old.ts";
 
 export async function publishFromHere(
   session: Session,
@@ -45,9 +43,7 @@ export async function publishFromHere(
     ...stagingOf(options),
   };
   const send = async (more: object): Promise<Published> => {
-    const answer = await askWithGit(options, (git) =>
-      session.ask("config-publish", { ...input, ...git, ...more }),
-    ).catch(explain);
+    const answer = await session.ask("config-publish", { ...input, ...options.git, ...more }).catch(explain);
     return withWarnings(answer, warned);
   };
   const readFile: FileReader = async (file) => (await stacksReader(path)(file)) ?? serverReader(session)(file);
@@ -73,9 +69,7 @@ function explain(caught: unknown): never {
       ...refusal,
       next: refusal.next?.replace(/config pull( --stacks DIR)?/u, pullHere) ?? pullHere,
     });
-  if (!isTooOld({ refusal }) || !/policy|larger/u.test(refusal.message)) throw caught;
-  const message = "This server is too old to accept a policy from another machine unless authors are on.";
-  throw new Refused({ code: "AUTHORS_OFF", message, next: "upgrade the server, or publish without --stacks" });
+  throw caught;
 }
 
 const pullHere = "config pull --stacks DIR";
@@ -95,7 +89,7 @@ export async function sendFiles(
 ): Promise<void> {
   const wanted = new Set(digests);
   const files = filesOf(policy).filter(({ digest }) => wanted.delete(digest));
-  const isBase64 = sizeOf(files) > batchLimits.bytes && (await takesBase64(session));
+  const isBase64 = sizeOf(files) > batchLimits.bytes;
   const send = async (file: FileSource): Promise<void> => {
     const bytes = await readFile(file);
     if (bytes === null) throw new Refused(sourceChanged(file.path));
@@ -115,10 +109,4 @@ export async function sendFiles(
 
 function sizeOf(files: readonly FileSource[]): number {
   return files.reduce((sum, { size }) => sum + size, 0);
-}
-
-/** Trying it would cost an older server a whole upload. */
-async function takesBase64(session: Session): Promise<boolean> {
-  const { version = "" } = (await session.ask("status", {})).status;
-  return !isTooOld({ version, needed: "0.5.0", ifUnknown: true });
 }

@@ -11,8 +11,6 @@ import type { CliHost } from "../host.ts";
 import { prepareOn } from "./machine-dry-run.ts";
 import { serverReader } from "./policy-diff.ts";
 import {
-  askWithGit,
-  askWithNewer,
   asSigning,
   confirmPublish,
   reaches,
@@ -78,8 +76,7 @@ export function addPublishCommands(group: Command, host: CliHost): void {
   attach<PublishOptions>(withDelivery(rollback), host, async (session, typed, [version = ""]) => {
     const options = await prepare(session, typed);
     const push = options.push === false ? { push: false } : undefined;
-    const ask: AskPublish = (input) =>
-      askWithNewer(push, (more) => session.ask("config-rollback", { version, ...input, ...more }));
+    const ask: AskPublish = (input) => session.ask("config-rollback", { version, ...input, ...push });
     const unsigned = await publishUnsigned(session, options, ask);
     const published = unsigned === "authors" ? await (await signing()).rollBack(session, options, version) : unsigned;
     if (options.wait === true && !options.dryRun) await waitForVersion(session, published);
@@ -129,10 +126,7 @@ async function publishPolicy(session: Session, options: PublishOptions): Promise
     return (await import("./folder-publish.ts")).publishFromHere(session, options, own.folder);
   }
   const force = options.force === true ? { force: true } : undefined;
-  const ask: AskPublish = (input) =>
-    askWithNewer(force, (more) =>
-      askWithGit(options, (git) => session.ask("config-publish", { ...input, ...git, ...more })),
-    );
+  const ask: AskPublish = (input) => session.ask("config-publish", { ...input, ...options.git, ...force });
   const published = await publishUnsigned(session, options, ask).catch((caught: unknown) => {
     // The refusal is about the server's folder, so editing one on this machine would not help.
     if (refusalIn(caught).code === "STACKS_BEHIND") noteServersFolder(session);

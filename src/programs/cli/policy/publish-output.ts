@@ -21,12 +21,10 @@ import { stacksBehind } from "../../../core/protocol/policy.ts";
 import { asMutation, showOutcome, wideOnly, type DryRunFields, type MutationOptions } from "../actions.ts";
 import { showMachine } from "./machine-dry-run.ts";
 import { diffText } from "./policy-diff.ts";
-import { refusalIn, type Answer, type Session } from "../session.ts";
+import { type Answer, type Session } from "../session.ts";
 import { pauseLines } from "../../../adapters/wording/pause-text.ts";
 import { changeName, otherVersionLines, setbackWarning } from "../../../adapters/wording/publish-text.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
-import type { Refusal } from "../../../core/kernel/refusal.ts";
-import { isTooOld } from "../../../core/kernel/too-old.ts";
 import { repeated } from "../../../adapters/input/command-line.ts";
 
 export type Published = Answer<"config-publish">;
@@ -79,40 +77,6 @@ export function asSigning(command: Command): Command {
       repeated,
       [],
     );
-}
-
-/** Asks with the `newer` inputs, and again without them if the server's release is too old to know them. */
-export async function askWithNewer<Newer extends object>(
-  newer: Newer | undefined,
-  ask: (more: Newer | undefined) => Promise<Published>,
-): Promise<Published> {
-  try {
-    return await ask(newer);
-  } catch (caught) {
-    if (newer === undefined || !isTooOld({ refusal: refusalIn(caught) })) throw caught;
-    return ask(undefined);
-  }
-}
-
-export const tooOldToQueue: Refusal = {
-  code: "BOLT_TOO_OLD",
-  message: "This server is too old to keep overlapping publishes in order.",
-  next: "upgrade the server, or publish without --queue",
-};
-
-/** Asks with the inputs about git. A server that does not know them goes without the commit, but not without its turn. */
-export async function askWithGit(
-  { git }: PublishOptions,
-  ask: (more: PublishOptions["git"]) => Promise<Published>,
-): Promise<Published> {
-  if (git?.afterVersion === undefined) return askWithNewer(git, ask);
-  return ask(git).catch((caught: unknown) => {
-    const refusal = refusalIn(caught);
-    // A wrong value has the same code as an unknown key, and released servers tell them apart only in words.
-    if (isTooOld({ refusal }) && refusal.message.includes("This key is not known here"))
-      throw new Refused(tooOldToQueue);
-    throw caught;
-  });
 }
 
 /**

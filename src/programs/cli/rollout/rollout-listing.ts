@@ -84,7 +84,7 @@ function columnsOf(rollout: RolloutJson, nowMs: number): readonly Column<Row>[] 
     { name: "MACHINES", of: ({ wave }) => waveMachinesText(wave), sortKey: ({ wave }) => waveSize(wave) },
     { ...count("GIVEN", ({ given }) => given), wide: true },
     // A machine counts as soon as it has run the version, even if it could apply none of it.
-    { ...count("REACHED", ({ applied }) => applied), released: count("APPLIED", ({ applied }) => applied) },
+    count("REACHED", ({ applied }) => applied),
     count("HEALTHY", ({ healthy }) => healthy),
     trouble("FAILED", ({ failed }) => failed),
     trouble("SILENT", ({ silent }) => silent),

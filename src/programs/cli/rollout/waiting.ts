@@ -15,7 +15,6 @@ import {
   remarksOf,
   waveSize,
 } from "../../../adapters/status/rollout-text.ts";
-import { countText } from "../../../adapters/wording/amount-text.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { spanText } from "../../../core/policy/plan-review.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
@@ -63,9 +62,6 @@ const finishedText = (version: number): string => `The rollout of version ${vers
 export function noteFinished(session: Session, rollout: RolloutJson): void {
   session.note(finishedText(rollout.version));
   for (const line of resultLines(rollout)) session.note(line);
-  // A server of 0.2.0 only counts them.
-  const off = rollout.checkinMs === undefined ? rollout.waves.reduce((sum, wave) => sum + wave.off, 0) : 0;
-  if (off > 0) session.note(`Offline machines get this version on reconnecting: ${countText(off, "machine")}.`);
 }
 
 async function hasRollout(session: Session, named: Named): Promise<boolean> {

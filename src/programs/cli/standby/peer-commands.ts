@@ -209,7 +209,7 @@ function addRemove(peer: Command, host: CliHost): void {
     options,
     [bolt = ""],
   ) => {
-    const { target, row, waiting, warnings } = await removeBolt(session, bolt, { ...options, cut: [], signHere: true });
+    const { target, row, waiting, warnings } = await removeBolt(session, bolt, { ...options, cut: [] });
     showOutcome(session, {
       would: `remove ${bolt} for good`,
       done: `Server ${bolt} is removed. To add a replacement, run vigocli peer invite`,

@@ -15,7 +15,6 @@ import { Silent, Table } from "../table.tsx";
 import { Action } from "./action.tsx";
 import type { Field, OrderDefinition } from "./use-order.ts";
 import { useLive } from "../live.ts";
-import { runsLeftText } from "../../../adapters/status/runs-left.ts";
 
 export type Moves = VerbAnswer<"drain">["report"];
 
@@ -45,7 +44,6 @@ export const reasons: Readonly<Record<Moves["plan"][number]["reason"], string>> 
 /** The moves that are still to come, from the reports of one or more bolts. */
 export function Remaining({ of }: { of: readonly Moves[] }): JSX.Element {
   const shares = of.flatMap(({ bolt, plan }) => plan.map((share) => ({ ...share, bolt })));
-  const runsLeft = runsLeftText(shares, status.value.value?.bolts ?? []);
   return (
     <>
       <Table
@@ -57,7 +55,6 @@ export function Remaining({ of }: { of: readonly Moves[] }): JSX.Element {
           ["Envoys", ({ envoys }) => countOf(envoys), "num"],
         ]}
       />
-      {runsLeft !== null && <p class="warn">{runsLeft}</p>}
     </>
   );
 }

@@ -222,22 +222,6 @@ test("SB-39 TR-111 a publish waits as long as the standby's fetch goes on, and n
   expect(refused).toMatchObject({ refusal: { code: "STANDBY_AWAITED", value: "files/large", message } });
 });
 
-test("SB-39 TR-111 the requests of a standby of 0.4.0 show its progress, but not when it starts over for ever", () => {
-  const pair = new HarnessPair();
-  const { harness, primary, standby } = pair;
-  const large = testFile("large", 20 * 61_440);
-  makeStandbyOld(pair);
-  harness.cut(standby, primary);
-  let tenths = 0;
-  const [answer, seconds] = timed(pair, publishingAll(primary, [large]), () => {
-    if (++tenths % 50 !== 0) return;
-    const request = { type: "file-part", digest: large.source.digest, from: ((tenths / 50) % 20) * 61_440 } as const;
-    primary.serve({ type: "bolt", bolt: standby.id }, request, () => undefined);
-  });
-  expect(answer).toMatchObject({ refusal: { code: "STANDBY_AWAITED" } });
-  expect(Math.floor(seconds / 100)).toBe(2);
-});
-
 test("SB-39 a standby that does not answer is not said to lack a file", () => {
   const pair = new HarnessPair();
   pair.harness.cut(pair.primary, pair.standby);

@@ -45,7 +45,7 @@ function surveyed(before: Policy, after: Policy, online: string, off = ""): Surv
   return atOnce(
     survey({ ...defaultPlan, waves: waves.map((machines) => ({ machines, bakeMs: null })) }, after, {
       base: new LivePolicy(before, 1, ""),
-      bolts: [{ isTaker: true, judgesByResource: true, parts: [rows] }],
+      bolts: [{ isTaker: true, parts: [rows] }],
       earlier: noEarlierRollouts,
       tooOld: new Set(),
       pauses: { isPaused: () => false },

@@ -50,7 +50,6 @@ import { listedUses } from "./kept-tokens.ts";
 import { endedTokens, firstListed, openTokens, tokensSetting } from "./token-store.ts";
 import { done, refused, type Outcome } from "../../../kernel/refusal.ts";
 import { isEphemeralPattern, subjectOf, tagDigits, taggedPattern, withoutTag } from "../../../pattern/ephemeral.ts";
-import { namesOfOldMembers, tooOldRefusal } from "../../old-bolts.ts";
 import { linesForToken, type TokenLines } from "../../../policy/token-lines.ts";
 
 type RequestOf<Type extends EnrollmentTokenRequest["type"]> = Extract<EnrollmentTokenRequest, { type: Type }>;
@@ -118,11 +117,8 @@ export function makeEnrollmentToken(
   });
 }
 
-function patternForToken(text: string, { world, random }: EnvoysContext): Outcome<string> {
-  if (isEphemeralPattern(text)) {
-    const old = namesOfOldMembers(world);
-    return old.length > 0 ? refused(tooOldRefusal(old)) : taggedPattern(text, random.below(10 ** tagDigits));
-  }
+function patternForToken(text: string, { random }: EnvoysContext): Outcome<string> {
+  if (isEphemeralPattern(text)) return taggedPattern(text, random.below(10 ** tagDigits));
   const parsed = parsePattern(text);
   return parsed.ok ? done(parsed.value.text) : parsed;
 }

@@ -49,7 +49,6 @@ import { isCountingUses } from "../standby/copy-walk.ts";
 import { hasForgottenUse, logUse, spentUses, usesAtPartners } from "../removals/token-uses.ts";
 import { isEphemeral, isEphemeralPattern, tokenPatternOf } from "../../../pattern/ephemeral.ts";
 import { standInFor, whyNotItsName, whyShutOut } from "../ephemeral/admission.ts";
-import { isOldBolt, tooOldRefusal } from "../../old-bolts.ts";
 import { makePlace } from "../ephemeral/giving-way.ts";
 
 export const relayTimeout: Micros = ofMs(8_000);
@@ -70,8 +69,6 @@ export function enrollByRoute(room: EnvoysRoom, call: CallId, newcomer: Enrollme
   const routing = ctx.world.roster.routing();
   const owner = enrollingBolt(newcomer, ctx.world);
   if (owner === undefined) return ctx.respond(call, refusedReply("enrolled", refusals.noOwner(hostname, routing)));
-  if (isEphemeral(newcomer) && isOldBolt(owner, ctx.world))
-    return ctx.respond(call, refusedReply("enrolled", tooOldRefusal([nameOf(ctx.world, owner)])));
   if (owner === ctx.world.self) return enrollHere(room, call, newcomer, "enrolled", ctx);
   enrollAt(owner, call, newcomer, ctx);
 }

@@ -10,7 +10,6 @@ import * as refusals from "../refusals.ts";
 import { isUndone } from "../removals/enforcement.ts";
 import type { EnvoysRoom } from "../state.ts";
 import { bannedRefusal } from "./bans.ts";
-import { isOldBolt } from "../../old-bolts.ts";
 
 /** EP-101. Earlier agents do not compute the name, so the refusal gives it. */
 export function whyNotItsName({ envoy, hostname }: FleetKey, { pattern }: EnrollmentToken): Refusal | null {
@@ -52,8 +51,6 @@ export function standInFor(key: FleetKey, world: World): BoltId | undefined {
     return undefined;
   if (roster.routing().claims(key.hostname).length === 0) return undefined;
   const { members, fenced } = roster.view();
-  const others = members.flatMap(({ id }) =>
-    links.has(id) && accepts(world, id) && !isOldBolt(id, world) ? [id] : [],
-  );
+  const others = members.flatMap(({ id }) => (links.has(id) && accepts(world, id) ? [id] : []));
   return [self, ...others].find((bolt) => !fenced.has(bolt) && roster.profile(bolt)?.message.state === "active");
 }

@@ -11,13 +11,12 @@ import type { CallId } from "../../context.ts";
 import { whyNoWrites } from "../../storage.ts";
 import { announce } from "../removals/log-writer.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
-import { namesOfOldMembers } from "../../old-bolts.ts";
 
 export function ban(room: EnvoysRoom, call: CallId, { name: text, dryRun }: BanRequest, ctx: EnvoysContext): void {
   const name = text.toLowerCase();
   const refusal = isBannable(name) ? whyNoWrites(ctx.world) : notEphemeral(text);
   if (refusal !== null) return ctx.refuse(call, refusal);
-  const answer = { type: "banned", name, missing: namesOfOldMembers(ctx.world), dryRun } as const;
+  const answer = { type: "banned", name, missing: [], dryRun } as const;
   if (dryRun) return ctx.respond(call, answer);
   announce(room, [{ type: "ban", subject: subjectOf(name) }], { call, answer, isOnlyLogged: true }, ctx);
 }

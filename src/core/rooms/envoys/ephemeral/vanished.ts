@@ -12,7 +12,6 @@ import type { World } from "../../context.ts";
 import { silentCadences } from "../records/presence.ts";
 import type { EnvoysRoom } from "../state.ts";
 import type { EphemeralState, Losses } from "./ephemeral-state.ts";
-import { oldStandby } from "../../old-bolts.ts";
 import { append } from "../../../kernel/collections.ts";
 import { lastSignOf, hasSignedOff } from "./silence.ts";
 
@@ -89,10 +88,10 @@ function hasEnded({ alarm }: Losses, online: number, { now }: World): boolean {
 }
 
 /** Null on a bolt without ephemeral machines. */
-export function ephemeralReport({ ephemeral: { machines, losses } }: EnvoysRoom, world: World): EphemeralReport | null {
+export function ephemeralReport({ ephemeral: { machines, losses } }: EnvoysRoom): EphemeralReport | null {
   if (machines.size + losses.size === 0) return null;
   const vanished = [...losses].flatMap(([pattern, { alarm }]) =>
     alarm === null ? [] : [{ pattern, vanished: alarm.envoys.size, of: alarm.of }],
   );
-  return { vanished, oldStandby: oldStandby(world) };
+  return { vanished };
 }

@@ -164,7 +164,7 @@ export function drainReport(room: EnvoysRoom, drain: Drain | null, plan: MoveRep
 function leftToDrain(room: EnvoysRoom, world: World): number {
   const isLeft = (envoy: EnvoyId): boolean => {
     const record = room.ledger.get(envoy)?.record;
-    return !isTargetTooOld(room, envoy) && (awaitsConfirmation(room, record, world) || isMovable(room, record, world));
+    return awaitsConfirmation(room, record, world) || isMovable(room, record, world);
   };
   return room.ledger.held() + [...room.ledger.expectedEnvoys()].filter(isLeft).length;
 }
@@ -189,10 +189,6 @@ function offeredBack(room: EnvoysRoom, world: World): readonly EnvoyRecord[] {
   return [...room.ledger.expectedEnvoys()]
     .flatMap((envoy) => room.ledger.get(envoy)?.record ?? [])
     .filter((record) => isOfferedBack(room, record, world));
-}
-
-export function isTargetTooOld({ moves }: EnvoysRoom, envoy: EnvoyId): boolean {
-  return moves.refused.get(envoy)?.why === refusals.targetTooOldCode;
 }
 
 function stateOf(drain: Drain | null, left: number, underway: number): MoveReport["state"] {

@@ -14,7 +14,6 @@ import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import { cover } from "../../../kernel/coverage.ts";
 import { done, refused, type Outcome, type Refusal } from "../../../kernel/refusal.ts";
 import { after, ofMs } from "../../../kernel/time.ts";
-import { isTooOld } from "../../../kernel/too-old.ts";
 import type { AdminRequest } from "../../../protocol/admin.ts";
 import type { OfferedEnvoy, PeerReply, PeerRequest, PolicyReference } from "../../../protocol/peer.ts";
 import { findBolt, nameOf, ownName } from "../../../roster/names.ts";
@@ -233,11 +232,7 @@ export function onOffered(
   if (!outcome.ok)
     return refuseHandOver(room, caller, envoy, refusals.targetUnavailable(nameOf(ctx.world, target)), ctx);
   const { reply } = outcome;
-  if (reply.type === "refused") {
-    // A bolt of an older release does not know the request `offer-expected`, and calls it invalid.
-    const refusal = isTooOld({ reply }) ? refusals.targetTooOld(nameOf(ctx.world, target)) : reply.refusal;
-    return refuseHandOver(room, caller, envoy, refusal, ctx);
-  }
+  if (reply.type === "refused") return refuseHandOver(room, caller, envoy, reply.refusal, ctx);
   // The record may have changed while the target was being asked, and then the offer is void.
   const isSame =
     (record?.state.type === "held" || record?.state.type === "granted") &&

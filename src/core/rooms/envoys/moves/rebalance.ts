@@ -45,7 +45,6 @@ import {
   homeOf,
   homeTarget,
   isBackedOff,
-  isTargetTooOld,
   movePageMax,
   stragglers,
   targets,
@@ -149,7 +148,7 @@ function bringHome(room: EnvoysRoom, envoy: EnvoyId, ctx: EnvoysContext): boolea
 
 function isMisplaced(room: EnvoysRoom, envoy: EnvoyId, world: World): boolean {
   const record = room.ledger.get(envoy)?.record;
-  return isMovable(room, record, world) && !isTargetTooOld(room, envoy) && homeTarget(record, world) !== null;
+  return isMovable(room, record, world) && homeTarget(record, world) !== null;
 }
 
 export function rebalanceReport(
@@ -191,7 +190,7 @@ export function continueReport(room: EnvoysRoom, ctx: EnvoysContext): void {
   planning.looked += page.length;
   for (const envoy of page) {
     const record = room.ledger.get(envoy)?.record;
-    if (isMovable(room, record, ctx.world) && !isTargetTooOld(room, envoy)) count(planning, choose?.(record) ?? null);
+    if (isMovable(room, record, ctx.world)) count(planning, choose?.(record) ?? null);
   }
   if (planning.looked < planning.envoys.length) return;
   room.moves.reports.shift();

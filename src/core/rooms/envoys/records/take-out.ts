@@ -88,7 +88,7 @@ function continueTakeOut(room: EnvoysRoom, { left: [bolt, ...left], ...rest }: T
     if (dryRun) return ctx.respond(call, answer);
     const origin = { by: job.isNew ? ctx.world.self : null, isFinal: job.isNew, isFormer: false };
     const entry = removalEntry(request, origin, ctx.world);
-    return announce(room, [entry], { call, answer, order: request }, ctx);
+    return announce(room, [entry], { call, answer }, ctx);
   }
   if (bolt === ctx.world.self) return takeOutHere(room, { type: "job", job }, request, ctx);
   ctx.call({ bolt }, { type: "take-out", request }, timeout, { type: "taken-out", forCall: job.call, bolt, job });

@@ -14,7 +14,6 @@ import { required } from "../../../kernel/assert.ts";
 import { parseEnvoyId, type BoltId } from "../../../kernel/id.ts";
 import { cover } from "../../../kernel/coverage.ts";
 import { after, micros, ofMs, type Micros } from "../../../kernel/time.ts";
-import { isTooOld } from "../../../kernel/too-old.ts";
 import type { Write } from "../../../protocol/durable.ts";
 import type { PeerReply } from "../../../protocol/peer.ts";
 import { pageSetting, removalLimits, type RemovalPeerRequest } from "../../../protocol/removals.ts";
@@ -45,7 +44,6 @@ const bucketsAtOnce = 8;
 const pageOverheadBytes = 80;
 
 export function onLinked(room: EnvoysRoom, bolt: BoltId, ctx: EnvoysContext): void {
-  room.removals.exchange.withoutLog.delete(bolt);
   if (!hasReasonToCompare(room)) return;
   enqueue(room, bolt, false, ctx);
   planRound(room, ctx.world.config.tier1Us, ctx.world);
@@ -83,7 +81,7 @@ export function continueRounds(room: EnvoysRoom, ctx: EnvoysContext): void {
   for (let step = 0; step < members.length && wanted > 0; step++) {
     const bolt = members[(first + step) % members.length]?.id;
     exchange.turn = (first + step + 1) % members.length;
-    if (bolt === undefined || !links.has(bolt) || exchange.withoutLog.has(bolt)) continue;
+    if (bolt === undefined || !links.has(bolt)) continue;
     enqueue(room, bolt, false, ctx);
     wanted--;
   }
@@ -147,9 +145,6 @@ export function onDigests(room: EnvoysRoom, outcome: CallOutcome, ctx: EnvoysCon
     const differing = outcome.reply.buckets.filter(({ bucket, digest }) => own.get(bucket) !== digest);
     running.buckets = differing.map(({ bucket }) => bucket);
     running.isChecked = outcome.reply.isChecked;
-  } else if (outcome.ok && isTooOld({ reply: outcome.reply })) {
-    // Such a peer ends the wait, but cannot say what the others know.
-    room.removals.exchange.withoutLog.add(running.bolt);
   } else running.isWhole = false;
   endRequest(room, ctx);
 }

@@ -25,7 +25,6 @@ import { concat } from "../../../kernel/bytes.ts";
 import type { BoltId } from "../../../kernel/id.ts";
 import { cover } from "../../../kernel/coverage.ts";
 import { after, ofMs, type Micros } from "../../../kernel/time.ts";
-import { isTooOld } from "../../../kernel/too-old.ts";
 import type { Draft, Signed } from "../../../protocol/durable.ts";
 import type { TakeOut } from "../../../protocol/moves.ts";
 import { nameOf } from "../../../roster/names.ts";
@@ -223,33 +222,20 @@ function offerPages(
   const offer = writer.nextOffer++;
   writer.offers.set(offer, { waiting, open: linked.length * pages.length, missed });
   for (const bolt of linked) {
-    for (const [place, page] of pages.entries()) {
-      const continuation = { type: "removal-offer", offer, bolt, isFirst: place === 0 } as const;
-      ctx.call({ bolt }, { type: "removal-offer", page }, offerTimeout, continuation);
-    }
+    for (const page of pages)
+      ctx.call({ bolt }, { type: "removal-offer", page }, offerTimeout, { type: "removal-offer", offer, bolt });
   }
 }
 
-/**
- * A release without the log is given the removals as orders, also if it had no record when the envoy was looked up: a
- * hand-over or an adoption may have brought the envoy there since.
- */
 export function onOfferReply(
   { removals: { writer } }: EnvoysRoom,
   sent: Extract<RemovalContinuations["call"], { type: "removal-offer" }>,
   outcome: CallOutcome,
   ctx: EnvoysContext,
 ): void {
-  const { offer: number, bolt, isFirst } = sent;
+  const { offer: number, bolt } = sent;
   const offer = required(writer.offers.get(number), "a reply came for no offer");
-  if (isFirst && outcome.ok && isTooOld({ reply: outcome.reply })) {
-    if (offer.waiting.some(({ isOnlyLogged }) => isOnlyLogged)) offer.missed.add(bolt);
-    for (const request of offer.waiting.flatMap(({ order }) => order ?? [])) {
-      offer.open++;
-      ctx.call({ bolt }, { type: "take-out", request }, offerTimeout, { ...sent, isFirst: false });
-    }
-  }
-  if (!outcome.ok || (outcome.reply.type !== "accepted" && !isTooOld({ reply: outcome.reply }))) offer.missed.add(bolt);
+  if (!outcome.ok || outcome.reply.type !== "accepted") offer.missed.add(bolt);
   if (--offer.open > 0) return;
   writer.offers.delete(number);
   answer(offer.waiting, offer.missed, ctx);

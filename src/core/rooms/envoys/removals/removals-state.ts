@@ -4,7 +4,6 @@ import type { RemovalEntry } from "../../../fleet-model/removal-page.ts";
 import type { BoltId, EnvoyId, RowId } from "../../../kernel/id.ts";
 import type { Micros } from "../../../kernel/time.ts";
 import type { AdminAnswer } from "../../../protocol/admin.ts";
-import type { TakeOut } from "../../../protocol/moves.ts";
 import type { CallId } from "../../context.ts";
 
 export interface RemovalsState {
@@ -23,9 +22,7 @@ export interface RemovalsState {
 export interface Announcement {
   readonly call: CallId;
   readonly answer: AdminAnswer;
-  /** The removal of an envoy, as bolts without a log understand it. */
-  readonly order?: TakeOut;
-  /** The order is nothing but its entries, so it fails with them, and misses the bolts without a log. */
+  /** The order is nothing but its entries, so it fails with them. */
   readonly isOnlyLogged?: true;
 }
 
@@ -67,8 +64,6 @@ export interface Exchange {
   quickRounds: number;
   /** The place in the member list at which the next choice begins; null before the first. */
   turn: number | null;
-  /** Linked peers of a release without this log. */
-  readonly withoutLog: Set<BoltId>;
 }
 
 export interface RunningExchange {
@@ -118,7 +113,7 @@ export interface RemovalContinuations {
     | { readonly type: "fetched-pages"; readonly bucket: number; readonly next: string };
   readonly call:
     /** `isFirst`: the call brings the first page of the offer, and not a later one or an order. */
-    | { readonly type: "removal-offer"; readonly offer: number; readonly bolt: BoltId; readonly isFirst: boolean }
+    | { readonly type: "removal-offer"; readonly offer: number; readonly bolt: BoltId }
     | { readonly type: "removal-digests" }
     | { readonly type: "removal-pages"; readonly bucket: number; readonly after: string };
 }
@@ -147,7 +142,6 @@ export function initialRemovals(slots: Iterable<number>): RemovalsState {
       hasNews: false,
       quickRounds: 0,
       turn: null,
-      withoutLog: new Set(),
     },
     catchUp: {
       holdUntil: null,

@@ -10,13 +10,10 @@ import { settingNames, settingPrefixes } from "../../../kernel/stored-settings.t
 import type { LoadPage, Write } from "../../../protocol/durable.ts";
 import { lastNameValue } from "../../../protocol/last-names.ts";
 import { whyNoWrites } from "../../storage.ts";
-import { oldStandby } from "../../old-bolts.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 
 const pruneEvery = ofMs(3_600_000);
 const pageNames = 500;
-/** An earlier standby would keep an empty setting in place of a deleted one. */
-const firstVersion = "0.4.0";
 
 export function lastNameWrites({ runs, served, ownFleet }: EnvoysRoom, machines: readonly FleetKey[]): Write[] {
   runs.pruneNamesAt ??= micros(0);
@@ -44,8 +41,7 @@ function loadPage(from: string, ctx: EnvoysContext): void {
 }
 
 export function onUnusedNames(page: LoadPage, ctx: EnvoysContext): void {
-  if (page.type !== "unused-names" || whyNoWrites(ctx.world) !== null || oldStandby(ctx.world, firstVersion) !== null)
-    return;
+  if (page.type !== "unused-names" || whyNoWrites(ctx.world) !== null) return;
   const writes = page.keys.map((key) => nameWrite(key, ""));
   if (writes.length > 0) ctx.store(writes, [], null);
   if (page.next !== null) loadPage(page.next, ctx);

@@ -15,7 +15,6 @@ import { noHealth } from "../../../fleet-model/run.ts";
 import type { BoltId } from "../../../kernel/id.ts";
 import { cover } from "../../../kernel/coverage.ts";
 import { after, micros, ofMs, type Micros } from "../../../kernel/time.ts";
-import { isTooOld } from "../../../kernel/too-old.ts";
 import { scanRecordsMax } from "../../../protocol/copy.ts";
 import type { LoadPage } from "../../../protocol/durable.ts";
 import { limitOf } from "../../../protocol/tiny-limits.ts";
@@ -166,7 +165,7 @@ function askPeer(bolt: BoltId, search: Search, peer: BoltId, page: number, ctx: 
   ctx.transfer(peer, { type: "inherited", bolt, page }, { type: "inherited", bolt, page });
 }
 
-/** Takes a peer's page. A bolt of an older release refuses the request, and has nothing to give. */
+/** Takes a peer's page. */
 export function onInheritedPage(
   room: QueryRoom,
   { bolt, page }: Omit<InheritedRequest, "type">,
@@ -184,7 +183,7 @@ export function onInheritedPage(
     inherit(room, bolt, { rows: reply.rows.filter(isValid), enrolled: reply.enrolled.filter(isValid) }, ctx);
     if (page + 1 < inheritedLimits.pages) return askPeer(bolt, search, peer, page + 1, ctx);
   }
-  if ((outcome.ok && isTooOld({ reply: outcome.reply })) || reply?.isEarly === false) search.answered.push(peer);
+  if (reply?.isEarly === false) search.answered.push(peer);
   else {
     search.retryAt = after(now, search.pause);
     search.pause = micros(Math.min(2 * search.pause, config.tier1Us));

@@ -117,11 +117,6 @@ test("the lines that a machine could choose by its digits are found", () => {
   expect(linesForToken(lines, "00000002-{id}.app.com")).toEqual({ all: null, some: ["*1*"] });
 });
 
-test("no such token is made beside a bolt of 0.2.0", () => {
-  const { first } = settled(2, { softwareVersion: "0.2.0+20261231200208.gb6c7d851" });
-  expect(create(first, "b0-{id}.web")).toMatchObject({ refusal: { code: "BOLT_TOO_OLD", value: "b1" } });
-});
-
 test("EP-102 another bolt enrolls an ephemeral name of a dead one, while an ordinary name waits", () => {
   const { harness, first, second, token } = site();
   const wide = tokenFor(first, "*");

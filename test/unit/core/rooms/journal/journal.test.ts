@@ -272,18 +272,6 @@ test.each([true, false])("pages give each entry once although a clock went back 
   expect(() => list(east, { cursor: "f.nonsense" })).toThrow("CURSOR_INVALID");
 });
 
-test("a bolt of an older release has no journal, and a silent one is missing", () => {
-  const harness = new Harness("east", "west");
-  const east = harness.bolt("east");
-  const west = harness.bolt("west");
-  expect(list(east)).toMatchObject({ complete: false, bolts: [{ source: "live" }, { source: "missing" }] });
-  expect(verdictOnWest(east)?.state).toBe("missing");
-  const refusal = { code: "REQUEST_INVALID", message: "The request cannot be read." } as const;
-  harness.responders.set(west.id, ({ end }) => end({ ok: true, reply: { type: "refused", refusal, row: null } }));
-  expect(list(east)).toMatchObject({ complete: true, withoutJournal: ["west"] });
-  expect(verdictOnWest(east)?.state).toBe("none");
-});
-
 function remove(harness: Harness, at: HarnessBolt, target: HarnessBolt): void {
   target.crash();
   expect(codeOf(at.execute({ type: "remove", bolt: target.id, cut: null, recovery: null, dryRun: false }))).toBe(

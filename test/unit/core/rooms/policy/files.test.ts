@@ -183,12 +183,6 @@ test.each([
   expect(roundTrips).toBeLessThan(7);
 });
 
-test("FI-11 a bolt of 0.4.0 is asked for one part at a time", () => {
-  const { harness, first } = settled(2, { softwareVersion: "0.4.0" });
-  first.ask(requestOf(first, [large, short]));
-  expect(passParts(harness, 5)).toHaveLength(1);
-});
-
 test("FI-11 a disk that is slower than the line holds the fetch back", () => {
   const { harness, first, second } = settled(2);
   const files = Array.from({ length: 2 * unwrittenPartsMax }, (_, at) => testFile(`small${at}`, 9));

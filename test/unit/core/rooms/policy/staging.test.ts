@@ -41,10 +41,9 @@ test("a canary that fails on the candidate is taken first, and a machine that it
   const row = { hostname: hostOf("a"), status: "degraded", policyVersion: 2 } as FleetRow;
   const canaries = new Set([row.hostname]);
   const earlier = { ...noEarlierRollouts, baseVersion: 1, canaries };
-  expect(canaryRank(row, 3, true, earlier)).toBe(0);
-  expect(canaryRank(row, 3, true, { ...earlier, unfit: canaries })).toBeNull();
-  expect(canaryRank({ ...row, status: "failed", policyVersion: 1 }, 3, true, earlier)).toBeNull();
-  expect(canaryRank(row, 3, false, noEarlierRollouts)).toBeNull();
+  expect(canaryRank(row, 3, earlier)).toBe(0);
+  expect(canaryRank(row, 3, { ...earlier, unfit: canaries })).toBeNull();
+  expect(canaryRank({ ...row, status: "failed", policyVersion: 1 }, 3, earlier)).toBeNull();
 });
 
 /** Version 2 has failed on b, at the other bolt. */

@@ -400,21 +400,6 @@ test("a halt keeps the end of a long text, and a standalone server keeps it acro
   expect(checkIn(alone, "a")).toMatchObject({ type: "policy", version: 1 });
 });
 
-test("a bolt that has gone back to an earlier release is named as holding the rollout", () => {
-  const fleet = new RolloutHarness({ west: ["a", "c"], east: ["b"] });
-  fleet.publish("west", "new", planOf("b"));
-  const east = fleet.bolt("east");
-  const serve = east.serve.bind(east);
-  const refusal = { code: "REQUEST_INVALID", message: "A request of an unknown kind." } as const;
-  east.serve = (from, request, answer) =>
-    request.type === "rollout-reports" ? answer({ type: "refused", refusal, row: null }) : serve(from, request, answer);
-  fleet.pass(1);
-  expect(fleet.status("west").heldBy).toEqual(["east"]);
-  east.serve = serve;
-  fleet.pass(1);
-  expect(fleet.status("west").heldBy).toEqual([]);
-});
-
 /** The sample policy with the text of web machines, and an unrelated one. */
 function publishBeside(
   fleet: RolloutHarness,
