@@ -54,9 +54,6 @@ test("an agent learns its server's new TLS key, also one that was off", async ()
   await east.end();
   dropTls();
   await fleet.start("east");
-  // As if its bolt had never proven its own key, which it now does in place of the pin.
-  for (const name of readdirSync(join(agent.root, ".vigo")))
-    if (name.startsWith("proven")) rmSync(join(agent.root, ".vigo", name));
   expect(await agent.vigo("run", "--once")).toMatchObject({ code: 0 });
   const envoy = agent.status().envoy;
   const token = await tokenOf(east, agent.hostname);

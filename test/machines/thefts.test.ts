@@ -16,7 +16,7 @@ import { Agents } from "../../transports/grpc/agents.ts";
 import { GrpcPort } from "../../transports/grpc/port.ts";
 import { same } from "../support/agent-port.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
-import { signatures } from "../support/peer-ends.ts";
+import { newSigner, signatures } from "../support/peer-ends.ts";
 import { cli, vigocli } from "../support/run-program.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
 import { TrialFleet, sharedFleet } from "../support/trial-fleet.ts";
@@ -117,7 +117,11 @@ test("KE-2 T61 the TLS key commands no agent", async () => {
   await west.end();
   const read = (name: string): string => readFileSync(join(west.dataDir, "tls", name), "utf8");
   const port = await GrpcPort.open("127.0.0.1", west.grpcPort, { certChain: read("cert"), key: read("key") });
-  const impostor = new Agents(port, { acceptsKey: () => true, onRequest: (_, __, answer) => answer(same(), "same") });
+  const impostor = new Agents(port, {
+    self: newSigner(),
+    acceptsKey: () => true,
+    onRequest: (_, __, answer) => answer(same(), "same"),
+  });
   await troubleOf(agent);
   impostor.close();
   await port.close();

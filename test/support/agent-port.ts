@@ -4,7 +4,7 @@ import { parseHostname } from "../../src/core/pattern/hostname.ts";
 import type { AgentReply } from "../../src/core/fleet-model/agent.ts";
 import type { BoltEndpoint } from "../../src/core/fleet-model/statement.ts";
 import type { KeyPair } from "../../src/core/driver/keys.ts";
-import { boltIdOf, envoyIdOf, idBytes, type EnvoyId } from "../../src/core/kernel/id.ts";
+import { envoyIdOf, idBytes, type EnvoyId } from "../../src/core/kernel/id.ts";
 import { envoyTlsOf } from "../../src/adapters/crypto/envoy-certificate.ts";
 import { encodeAgentReply, encodeAgentRequest } from "../../src/core/wire/agent-frames.ts";
 import { signEnrollmentToken } from "../../src/core/wire/statements.ts";
@@ -15,7 +15,8 @@ import { GrpcPort } from "../../transports/grpc/port.ts";
 import { waitTimeoutMs } from "./timeouts.ts";
 import { genesis, newSigner, newTls, signatures } from "./peer-ends.ts";
 
-export const bolt = boltIdOf(signatures.generate(new Uint8Array(32).fill(7)).publicKey);
+const boltSigner = newSigner();
+export const bolt = boltSigner.id;
 const hostname = "web1.east.example.com";
 
 /** A check-in, told from others by its number. */
@@ -60,8 +61,10 @@ export class AgentPort {
 
   private constructor(port: GrpcPort, pin: string, order: Partial<AgentsOptions>) {
     this.port = port;
-    this.endpoint = { bolt, addresses: [`127.0.0.1:${port.port}`], tlsPin: pin };
+    const self = order.self ?? boltSigner;
+    this.endpoint = { bolt: self.id, addresses: [`127.0.0.1:${port.port}`], tlsPin: pin };
     this.agents = new Agents(port, {
+      self,
       acceptsKey: (envoy) => signatures.acceptsKey(idBytes(envoy)),
       onRequest: (envoy, bytes, answer) => {
         const requests = { envoy, bytes, answer };

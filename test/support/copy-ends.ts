@@ -36,8 +36,6 @@ export class CopyEnds {
   replyMs = 1;
   /** A further delay for each frame of a transfer, by which others overtake it. */
   bulkMs: () => number = () => 0;
-  /** Removes the session from the replies, so that both ends talk as they do with a bolt before 0.5.0. */
-  hasSessions = true;
   /** The bytes of the parts that have arrived at either end, and the most calls that were under way at once. */
   readonly counts = { bytes: 0, calls: 0, callsMax: 0 };
   #stream = 0;
@@ -138,8 +136,7 @@ export class CopyEnds {
       const reply = (given: Frame): void =>
         carry(this.replyMs, given, () => {
           counts.calls--;
-          const seen = this.hasSessions ? given : { ...given, session: undefined };
-          done({ ok: true, reply: { bytes: encodeFrame(seen) } });
+          done({ ok: true, reply: { bytes: encodeFrame(given) } });
         });
       const part = decodeFrame(frame.bytes(), signatures) as CopyPart;
       counts.callsMax = Math.max(counts.callsMax, ++counts.calls);

@@ -18,6 +18,7 @@ export const haltedRollout: RolloutStatus = {
   state: "halted",
   wave: 2,
   waveCount: 3,
+  checkinMs: 300_000,
   startedMs: atMs(1),
   halts: [
     {

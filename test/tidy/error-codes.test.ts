@@ -24,7 +24,8 @@ function raisedIn(files: readonly Source[]): Set<string> {
 
 test("TI-27 every code of the catalog is raised somewhere", () => {
   const raised = raisedIn(sources.filter((source) => !isCatalog(source)));
-  expect(Object.keys(errorCatalog).filter((code) => !raised.has(code))).toEqual([]);
+  // Stored runs have this one, and agents up to 0.6.0 report it.
+  expect(Object.keys(errorCatalog).filter((code) => !raised.has(code))).toEqual(["POLICY_OLDER"]);
 });
 
 test("TI-27 a code that is only compared, listed or mentioned is not raised", () => {

@@ -28,7 +28,6 @@ function dial(port: number, more: Partial<ClientOptions> = {}): ReturnType<typeo
     port,
     line: connect(port, "127.0.0.1"),
     tls,
-    accepts: () => true,
     ...times,
     ...more,
   });

@@ -32,7 +32,7 @@ function stuck(
     strangerReply,
     busyReply,
     outbox,
-    bulk: null,
+    bulk: { ticket: new Uint8Array(32), dial: null },
     times: { silence: 1_000 },
     nowMs: () => 0,
   });

@@ -27,14 +27,13 @@ interface Bolt {
 
 const ignore = (): void => undefined;
 
-/** `expected` replaces what the agent knows of the bolt. With `proven`, the agent asks for a proof of its key. */
-async function forAgents(expected = {}, proven?: Set<BoltId>): Promise<Bolt> {
+/** `expected` replaces what the agent knows of the bolt. */
+async function forAgents(expected = {}): Promise<Bolt> {
   const { endpoint: direct, port } = await AgentPort.open();
   const { tls } = new TestAgent(1);
   const ask = async (host: string): Promise<string> => {
     const lines = new AgentConnections({
       tls,
-      proven,
       proxySettings: () => environmentSettings,
       connectMs: waitTimeoutMs,
       onPush: ignore,
@@ -89,7 +88,7 @@ beforeEach(() => {
 });
 
 test("an agent that the proxy leads to another server says that the bolt is unproven", async () => {
-  const stranger = await forAgents({ bolt: newSigner().id, tlsPin: "ab".repeat(32) }, new Set());
+  const stranger = await forAgents({ bolt: newSigner().id, tlsPin: "ab".repeat(32) });
   await useProxy(leadingTo(stranger));
   expect(await stranger.ask("127.0.0.2")).toMatch(/BOLT_UNPROVEN.*through the proxy.*without the proxy/u);
 });

@@ -88,7 +88,7 @@ test("FI-13 pings that wait behind a slow reply end the connection at neither en
   port.respondWith(({ answer }) => answer(new Uint8Array(300_000), "file-part"));
   const { tls } = new TestAgent(1);
   const at = { host: "127.0.0.1", port: line.port, line: connect(line.port, "127.0.0.1"), handshakeMs: waitTimeoutMs };
-  const client = await GrpcClient.connect({ ...at, tls, accepts: () => true, ping });
+  const client = await GrpcClient.connect({ ...at, tls, ping });
   onTestFinished(() => client.close());
   line.bytesPerS = 120_000;
   client.watchRequest(part.length, waitTimeoutMs, ignore);

@@ -17,7 +17,7 @@ import { FileLine } from "./file-line.ts";
 
 export interface AgentConnectionsOptions extends Pick<
   AgentConnectionOptions,
-  "tls" | "from" | "stays" | "onPush" | "onDryRun" | "proven" | "proxySettings"
+  "tls" | "from" | "stays" | "onPush" | "onDryRun" | "proxySettings"
 > {
   /** The time to connect to one address. */
   readonly connectMs: number;

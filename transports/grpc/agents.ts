@@ -29,7 +29,7 @@ import type { Signer } from "../../src/core/wire/signatures.ts";
 
 export interface AgentsOptions {
   /** Signs with the bolt's key, to prove to agents which bolt they have reached. Without it no proof is given. */
-  readonly self?: Signer;
+  readonly self: Signer;
   /** Whether signatures under the key can be trusted at all. This is costly, so it is asked only at enrollment. */
   acceptsKey(key: EnvoyId): boolean;
   /** Serves an agent's encoded request. `answer` must be called once, with the reply and its type. */
@@ -255,7 +255,7 @@ export class Agents {
     const { self } = this.#options;
     const socket = this.#port.connections.takeUnproven(remote);
     const bytes = socket === undefined ? null : proofBytes(socket);
-    if (self === undefined || bytes === null) return;
+    if (bytes === null) return;
     const metadata = new Metadata();
     metadata.set(proofHeader, Buffer.from(self.sign(bytes)).toString("base64"));
     call.sendMetadata(metadata);

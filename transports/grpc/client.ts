@@ -6,7 +6,6 @@ import { connect as connectHttp2, type ClientHttp2Session } from "node:http2";
 import type { Socket } from "node:net";
 import { connect as connectTls, createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
 import { handshakeHangs } from "../../src/adapters/os/connection-error.ts";
-import { WrongIdentity } from "../../src/adapters/os/dialer.ts";
 import { TransferTimer } from "../../src/adapters/os/transfer-timer.ts";
 import { msAtLeastRate } from "../../src/core/kernel/transfer.ts";
 import { ClientCall, type CallOptions } from "./client-call.ts";
@@ -28,8 +27,6 @@ export interface ClientOptions {
   readonly cancel?: AbortSignal | undefined;
   /** The certificate and key that this side shows, as PEM or from `preparedTls`. */
   readonly tls: PemTls | { readonly secureContext: SecureContext };
-  /** Judges the server's certificate, DER, before HTTP/2 begins. */
-  readonly accepts: (certificate: Buffer) => boolean;
   readonly handshakeMs: number;
   /** Pings detect a server that vanished without closing the connection. */
   readonly ping: { readonly everyMs: number; readonly answerMs: number };
@@ -77,9 +74,9 @@ export class GrpcClient {
     this.#pingLater();
   }
 
-  /** Resolves once the server has spoken HTTP/2. A failure, which may be a `WrongIdentity`, closes the line. */
+  /** Resolves once the server has spoken HTTP/2. A failure closes the line. Who the server is remains to be checked. */
   static connect(options: ClientOptions): Promise<GrpcClient> {
-    const { line, host, port, tls, accepts, handshakeMs } = options;
+    const { line, host, port, tls, handshakeMs } = options;
     return new Promise((resolve, reject) => {
       const socket = connectTls({ socket: line, host, ...serverNameOf(host), ...pinnedTls, ...groups, ...tls });
       const fail = (error: Error): void => {
@@ -93,10 +90,6 @@ export class GrpcClient {
       if (options.cancel?.aborted === true) return lost();
       options.cancel?.addEventListener("abort", lost, { once: true });
       socket.once("secureConnect", () => {
-        // getPeerX509Certificate would parse the whole chain a second time.
-        const certificate = (socket.getPeerCertificate() as { readonly raw?: Buffer } | null)?.raw;
-        if (certificate === undefined || !accepts(certificate))
-          return fail(new WrongIdentity("it shows another TLS key than the pinned one"));
         if (socket.alpnProtocol !== "h2") return fail(new Error("it does not speak HTTP/2"));
         const settings = { enablePush: false, initialWindowSize: windowBytes };
         const authority = { protocol: "https:", hostname: host.includes(":") ? `[${host}]` : host, port: String(port) };
@@ -112,6 +105,11 @@ export class GrpcClient {
         });
       });
     });
+  }
+
+  /** The server's certificate, DER. `getPeerX509Certificate` would parse the whole chain a second time. */
+  certificate(): Buffer | undefined {
+    return (this.#socket.getPeerCertificate() as { readonly raw?: Buffer } | null)?.raw;
   }
 
   /** The bytes that the server has to sign to prove its key on this connection. */

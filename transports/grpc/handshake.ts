@@ -17,7 +17,8 @@ import type { ErrorCode } from "../../src/core/kernel/errors/catalog.ts";
 import { assertNever } from "../../src/core/kernel/assert.ts";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
 import { toHex } from "../../src/core/kernel/hex.ts";
-import { type BoltId, type RowId } from "../../src/core/kernel/id.ts";
+import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
+import { boltTooOld } from "../../src/core/kernel/oldest-peer.ts";
 import type { Keyring } from "../../src/core/bolt/machine.ts";
 import { departureOf, type Departure } from "../../src/core/bolt/keyring.ts";
 import {
@@ -63,8 +64,6 @@ export type HandshakeResult =
     };
 
 const ticketBytes = 32;
-/** All releases up to 0.6.0 send version 1 of the hello. Only the bulk connection, of 0.5.0, tells them apart. */
-const tooOld = "One of the two bolts runs 0.4.0 or earlier. Upgrade vigosrv there; its data stays as it is.";
 
 type Done = (result: HandshakeResult) => void;
 type MessageHandler = (message: PeerMessage) => void;
@@ -101,7 +100,7 @@ export function handshakeAsDialler(
           return done(failed("its signature is not valid for this connection"));
         }
         const { bulkTicket } = message.value;
-        if (bulkTicket.length !== ticketBytes) return done(failed(`VERSION_UNSUPPORTED: ${tooOld}`));
+        if (bulkTicket.length !== ticketBytes) return done(refuseTooOld(pipe));
         return done({ ok: true, peer, process: toHex(pair.acceptor.process), bulkTicket });
       }
       case "refused":
@@ -153,9 +152,7 @@ function answerHello(
   theirs: Hello,
 ): Omit<HelloPair, "tlsPin"> | HandshakeResult {
   const { genesis } = context.keyring();
-  if (theirs.version < helloVersionMin) {
-    return refuse(pipe, "VERSION_UNSUPPORTED", `This bolt speaks version ${helloVersionMin} of the hello or newer.`);
-  }
+  if (theirs.version < helloVersionMin) return refuseTooOld(pipe);
   const peer = boltOf(theirs);
   if (peer === undefined) return refuse(pipe, "REQUEST_INVALID", "This hello cannot be read.");
   if (peer === context.self.id) return refuse(pipe, "REQUEST_INVALID", "This bolt was called under its own key.");
@@ -195,10 +192,15 @@ function answerProof(
   }
   const departure = departureOf(peer, context.keyring());
   if (departure !== undefined) return refuseRemoved(pipe, departure);
-  if (!hasBulk) return refuse(pipe, "VERSION_UNSUPPORTED", tooOld);
+  if (!hasBulk) return refuseTooOld(pipe);
   const bulkTicket = new Uint8Array(randomBytes(ticketBytes));
   sendProof(pipe, signHello(proven, "acceptor", context.self), bulkTicket);
   return { ok: true, peer, process: toHex(hellos.dialler.process), bulkTicket };
+}
+
+/** All releases up to 0.6.0 send the same hello. Those before 0.5.0 are told by their proof, which offers no bulk connection. */
+function refuseTooOld(pipe: Pipe): HandshakeResult {
+  return refuse(pipe, boltTooOld.code, `${boltTooOld.message} Next: ${boltTooOld.next}`);
 }
 
 /** Refuses a key that left or was removed, with the row. */
@@ -244,6 +246,7 @@ export function refused(value: Refusal, verifier: Verifier): Extract<HandshakeRe
   }
 }
 
+/** The genesis tag in a refusal. */
 function tagIn(value: string): string | null {
   return /^[0-9a-f]{8}$/u.test(value) ? value : null;
 }

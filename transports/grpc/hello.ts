@@ -8,12 +8,12 @@ import { VerificationDeferred, Writer, equalBytes } from "../../src/core/kernel/
 import { inDomain } from "../../src/core/kernel/digest.ts";
 import { fromHex } from "../../src/core/kernel/hex.ts";
 import { boltIdOf, idBytes, rowIdOf, type BoltId, type RowId } from "../../src/core/kernel/id.ts";
+import { protocolVersion } from "../../src/core/kernel/oldest-peer.ts";
 import { rowLimits } from "../../src/core/roster/row.ts";
 import type { Signer, Verifier } from "../../src/core/wire/signatures.ts";
 import { HelloSchema, type Hello } from "../../src/core/wire/gen/spanner_pb.ts";
 
-/** The version of the hello that this build sends, and the oldest that it accepts. */
-export const helloVersion = 1;
+/** The version of 0.6.0, and the oldest that this build accepts. */
 export const helloVersionMin = 1;
 const domain = "vigo.hello.1";
 const nonceBytes = 32;
@@ -29,7 +29,7 @@ export function drawProcess(): Uint8Array {
 /** This bolt's hello, with a fresh nonce. */
 export function makeHello(self: BoltId, genesis: string, spannerId: string, process: Uint8Array): Hello {
   return create(HelloSchema, {
-    version: helloVersion,
+    version: protocolVersion,
     genesis: fromHex(genesis),
     bolt: idBytes(self),
     nonce: new Uint8Array(randomBytes(nonceBytes)),

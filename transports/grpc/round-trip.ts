@@ -1,6 +1,6 @@
 /**
  * Measures the round trip of a stream with no message of its own. Now and then a message is marked as a ping, and the
- * peer's next message says how long after it that one was sent. A bolt before 0.5.0 never answers, and gets one mark.
+ * peer's next message says how long after it that one was sent.
  */
 import { smoothedRoundTripMs } from "../../src/core/driver/silence.ts";
 import type { Carried } from "../../src/core/wire/gen/spanner_pb.ts";

@@ -6,7 +6,6 @@ export const coveragePoints: readonly string[] = [
   "a bolt got its own removals back from a peer",
   "a bolt had a machine try a version again",
   "a bolt jumped above an incarnation that it had forgotten",
-  "a bolt restated the version of another",
   "a bolt served a machine that the log has as removed",
   "a bolt served without having compared its removals",
   "a bolt that leaves hands on the journal of another",

@@ -36,7 +36,7 @@ export type Scenario = {
       /** A message of a peer, a timer, a finished write or an operator's request: 220us unless given, by cost_checkin_us and one signature of check_10k_signatures_ms. */ readonly message?: string;
     };
     /** Internal limits that are made tiny, so that a small fleet fills pages and queues. */ readonly tiny?: ReadonlyArray<"roster-page" | "fleet-page" | "policy-page" | "copy-page" | "reconciliation-page" | "envoy-page" | "whole-fleet" | "fleet-commit" | "exchanges" | "reports">;
-    /** The release that it begins with; the current build unless given. */ readonly release?: "0.1.0" | "ab8d57b0" | "0.2.0" | "0.3.0" | "0.4.0" | "0.5.0" | "current";
+    /** The release that it begins with; the current build unless given. */ readonly release?: "0.5.0" | "current";
     /** Settings of single bolts. */ readonly each?: { readonly [name: string]: {
       /** Hostname patterns; {name} stands for the bolt's name. */ readonly patterns?: string | ReadonlyArray<string>;
       /** Whether it also takes the hostnames that no pattern matches. */ readonly take_rest?: boolean;
@@ -61,14 +61,14 @@ export type Scenario = {
       /** How far its wall clock is off at the beginning. */ readonly clock?: string;
       /** The drift of its clock, in ppm. */ readonly drift?: number;
       /** Makes work take time, on a processor with this share of the speed of the benches' machine. */ readonly speed?: string;
-      /** The release that it begins with; the current build unless given. */ readonly release?: "0.1.0" | "ab8d57b0" | "0.2.0" | "0.3.0" | "0.4.0" | "0.5.0" | "current";
+      /** The release that it begins with; the current build unless given. */ readonly release?: "0.5.0" | "current";
       /** Not started at the beginning. */ readonly down?: boolean;
     } };
   };
   readonly agents?: {
-    /** The release that it begins with; the current build unless given. */ readonly release?: "0.1.0" | "ab8d57b0" | "0.2.0" | "0.3.0" | "0.4.0" | "0.5.0" | "current";
+    /** The release that it begins with; the current build unless given. */ readonly release?: "0.5.0" | "current";
     /** Settings by patterns of hostnames; the first that matches counts. */ readonly each?: { readonly [name: string]: {
-      /** The release that it begins with; the current build unless given. */ readonly release?: "0.1.0" | "ab8d57b0" | "0.2.0" | "0.3.0" | "0.4.0" | "0.5.0" | "current";
+      /** The release that it begins with; the current build unless given. */ readonly release?: "0.5.0" | "current";
     } };
     /** With false, enrolled agents ask again a second after a failure or BUSY. */ readonly backoff?: boolean;
     /** With false, agents connect at once after a start or a lost connection. */ readonly spread?: boolean;
@@ -761,7 +761,7 @@ export type Step = {
       /** The servers. One that runs is stopped, and started again. */ readonly bolts?: string | ReadonlyArray<string>;
       /** Hostnames of agents, as a pattern. */ readonly envoys?: string;
       /** How long a server is down for it. */ readonly takes?: string;
-      /** The release; 0.1.0 unless given. */ readonly release?: "0.1.0" | "ab8d57b0" | "0.2.0" | "0.3.0" | "0.4.0" | "0.5.0";
+      /** The release; 0.5.0 unless given. */ readonly release?: "0.5.0";
     }
   | {
       /** Somebody asks how the upgrades of a bolt's agents have gone. */ readonly do: "list-upgrades";
@@ -1682,7 +1682,7 @@ export type Status = {
     readonly received: number;
     readonly pages: number;
   };
-  /** The server's version; older and simulated servers leave it out. */ readonly version?: string;
+  /** The server's version; simulated servers leave it out. */ readonly version?: string;
   readonly self: string | null;
   readonly name: string;
   readonly spannerId: string;
@@ -1696,7 +1696,7 @@ export type Status = {
     readonly name: string;
     readonly order: number;
     readonly patterns: ReadonlyArray<string>;
-    /** Whether it takes the hostnames that no pattern matches. Left out by a server before 0.5.0. */ readonly takesRest?: boolean;
+    /** Whether it takes the hostnames that no pattern matches. */ readonly takesRest: boolean;
     readonly marks: ReadonlyArray<"this bolt" | "stale" | "link down" | "stopping" | "contested" | "forked" | "duplicate" | "draining" | "leaving" | "orphaned" | "isolated" | "never heard" | "disk failed" | "fenced">;
     readonly counters: {
       readonly envoys: number;
@@ -1714,12 +1714,12 @@ export type Status = {
     readonly intervalMs: number | null;
     readonly heardBy: "multicast" | "stream" | "relay" | "none";
     /** Whether a stream to it is open; null for this bolt. */ readonly linkUp: boolean | null;
-    /** The round trip of that stream; null without one, and for a bolt before 0.5.0. Left out for this bolt. */ readonly roundTripMs?: number | null;
+    /** The round trip of that stream; null without one. Left out for this bolt. */ readonly roundTripMs?: number | null;
     /** How often the stream has ended since this server's start, by reason. Left out for this bolt. */ readonly linkBreaks?: {
       readonly silent: number;
       readonly closed: number;
     };
-    /** Whether it can dial this bolt. Left out until it has said so, which a bolt before 0.6.0 never does. */ readonly reachesThisBolt?: boolean;
+    /** Whether it can dial this bolt. Left out until it has said so. */ readonly reachesThisBolt?: boolean;
     /** Its clock less ours at its newest heartbeat, transit time included. */ readonly skewMs: number | null;
     readonly version: string | null;
     readonly addresses: {
@@ -1920,7 +1920,7 @@ export type Status = {
       readonly machines: number;
       /** The first failure of the first machine, or the operator's reason; may be empty. */ readonly detail: string;
     }>;
-    /** The first bolts that have to pass the wave, and cannot be reached, are too old or do not report this version. */ readonly heldBy: ReadonlyArray<string>;
+    /** The first bolts that have to pass the wave, and cannot be reached or do not report this version. */ readonly heldBy: ReadonlyArray<string>;
     /** Canaries that cannot test the version. A new publish chooses others. */ readonly unfitCanaries: ReadonlyArray<string>;
     /** The freezes that came after the publish, while it waits for them. */ readonly frozenBy?: ReadonlyArray<string>;
     /** Up to ten other bolts on which a freeze holds the rollout. That freeze need not be in frozenBy. */ readonly frozenOn?: ReadonlyArray<string>;
@@ -1956,7 +1956,7 @@ export type Status = {
     /** It has yet to catch up with its peers, or it has none. */ readonly state: "behind" | "alone";
   };
   /** The first hostnames that are served under two keys. */ readonly sharedHostnames?: ReadonlyArray<string>;
-  /** Older and simulated servers leave them out. */ readonly findings?: ReadonlyArray<{
+  /** Simulated servers leave them out. */ readonly findings?: ReadonlyArray<{
     readonly check: string;
     readonly result: "ok" | "warning" | "failed";
     /** The state in a few words. */ readonly title?: string;

@@ -163,7 +163,6 @@ export class Herd {
       const beganMs = performance.now();
       connections ??= new AgentConnections({
         tls,
-        proven: new Set([saved.receipt.message.placement.owner]),
         from: { localAddress },
         connectMs,
         onPush: () => agent.onPush(),

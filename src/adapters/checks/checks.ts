@@ -1,7 +1,6 @@
 /**
  * The health checks of a server, as one list of findings. A server makes the list from its status and from inputs
- * that only its process knows, and sends it with the status. Servers of earlier releases send none, so the client makes
- * it from the status alone. A new check is a line in `runChecks`.
+ * that only its process knows, and sends it with the status. A new check is a line in `runChecks`.
  */
 import { wallText } from "../../core/kernel/time.ts";
 import { countText } from "../wording/amount-text.ts";
@@ -27,6 +26,7 @@ import { pairFindings, type PairInputs } from "./pair-checks.ts";
 import { portFindings, type PortInputs } from "./port-checks.ts";
 import { versionFindings } from "./version-checks.ts";
 import { unservedFindings } from "./unserved-checks.ts";
+import { releaseFindings } from "./release-checks.ts";
 import { removalFindings } from "./removal-checks.ts";
 import { pauseFindings } from "./pause-checks.ts";
 import { rolloutFindings } from "./rollout-checks.ts";
@@ -51,6 +51,7 @@ export interface CheckInputs extends PairInputs, LintInputs, DiskCheckInputs, Fl
   readonly preview?: ChangePreview;
 }
 
+/** A simulated server sends no findings, so they are made from its status alone. */
 export function findingsOf(status: StatusJson): readonly Finding[] {
   return status.findings ?? runChecks(status, {});
 }
@@ -82,6 +83,7 @@ export function runChecks(status: StatusJson, inputs: CheckInputs): Finding[] {
     ...(status.lostDatabase === undefined ? [phaseFinding(status)] : []),
     ...nameFindings(status),
     ...(status.mode === "spanner" ? spannerFindings(status, inputs) : standaloneFindings(status, inputs)),
+    ...releaseFindings(status, inputs),
     ...portFindings(status, inputs),
     ...pairFindings(status, inputs),
     ...fleetFindings(status, inputs),
@@ -187,8 +189,8 @@ function baseFinding(lack: NonNullable<VersionState["baseLack"]>): Finding {
 }
 
 /** When the server has seen a later time than its clock shows, licenses and tokens end early. */
-function timeFindings({ time = {} }: CheckInputs): Finding[] {
-  const says = timeWarning(time);
+function timeFindings({ time }: CheckInputs): Finding[] {
+  const says = time === undefined ? null : timeWarning(time);
   const title = "The clock is behind the time this server has seen";
   return says === null ? [] : [{ check: "time", result: "warning", title, says, next: timeAdvice }];
 }

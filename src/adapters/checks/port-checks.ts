@@ -13,7 +13,7 @@ export type MachineContact = "none" | "local" | "remote";
 export interface PortReading {
   /** Why this bolt cannot dial the peer; null if it can, or does not know. */
   readonly failure: string | null;
-  /** These two are undefined until the peer has said so, which a bolt before 0.6.0 never does. */
+  /** These two are undefined until the peer has said so. */
   readonly reachesThisBolt: boolean | undefined;
   readonly machineContact: MachineContact | undefined;
 }

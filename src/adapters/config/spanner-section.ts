@@ -16,7 +16,6 @@ export function withBoltSettings(text: string, settings: BoltSettings): string |
   for (const [section, key, value] of changesOf(settings)) {
     if (value !== undefined && !setValue(document, section, key, value)) return undefined;
   }
-  // Releases before 0.5.0 refuse the key, whatever its value.
   if (settings.takeRest === false) document.deleteIn(["spanner", "take_rest"]);
   const changed = document.toString({ lineWidth: 0, flowCollectionPadding: false });
   return text.includes("\r\n") ? changed.replaceAll("\n", "\r\n") : changed;

@@ -52,6 +52,7 @@ export const boltChecks = [
   "peer",
   "link to",
   "port of",
+  "release of",
   "disk of",
   "bolt",
   "patterns of",

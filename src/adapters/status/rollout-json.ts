@@ -29,7 +29,7 @@ export const rolloutPreviewSchema = z
       .boolean()
       .exactOptional()
       .describe("Set if this server lacks the version `base` or a file of it, and so would refuse an abort."),
-    hasBudgets: z.boolean().exactOptional().describe("False for a strict plan. Servers of 0.2.0 leave it out."),
+    hasBudgets: z.boolean().describe("False for a strict plan."),
     afterHalt: z
       .object({
         version: z.number().describe("The newest halted version since `base`."),
@@ -92,7 +92,7 @@ const brief = {
   startedMs: z.number(),
   halts: z.array(haltSchema).describe("The first twenty that stand, oldest first."),
   heldBy: strings.describe(
-    "The first bolts that have to pass the wave, and cannot be reached, are too old or do not report this version.",
+    "The first bolts that have to pass the wave, and cannot be reached or do not report this version.",
   ),
   unfitCanaries: strings.describe("Canaries that cannot test the version. A new publish chooses others."),
   frozenBy: strings.exactOptional().describe("The freezes that came after the publish, while it waits for them."),
@@ -189,7 +189,7 @@ export const rolloutSchema = z
     withoutFirstBoot: strings
       .exactOptional()
       .describe("The first ten roles of ephemeral machines in which the version has set up no new machine."),
-    checkinMs: z.number().exactOptional().describe("The check-in interval of the answering bolt."),
+    checkinMs: z.number().describe("The check-in interval of the answering bolt."),
     expectedEndMs: z
       .number()
       .exactOptional()
@@ -207,9 +207,7 @@ export const rolloutSchema = z
       .describe("The machines that it changes, and that lacked it or were not known to be well on it at the finish."),
     unlistedOn: strings
       .exactOptional()
-      .describe(
-        "The bolts whose machines `missing` does not cover: they do not answer, are too old, or missed the rollout.",
-      ),
+      .describe("The bolts whose machines `missing` does not cover: they do not answer, or missed the rollout."),
   })
   .meta({ id: "Rollout", description: "How far a version has got on its way through the waves." });
 export type RolloutJson = Json<typeof rolloutSchema>;

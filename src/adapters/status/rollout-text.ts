@@ -163,8 +163,7 @@ const holdKinds: readonly Hold[] = [
   },
   {
     of: ({ heldBy }) => heldBy,
-    says: (bolts) =>
-      `it waits for ${bolts.join(", ")}, which cannot be reached, is too old or does not report this version`,
+    says: (bolts) => `it waits for ${bolts.join(", ")}, which cannot be reached or does not report this version`,
     next: (bolt) =>
       `check what bolt ${bolt} serves (vigocli config status), and whether this version has harmed it. ` +
       `To continue without that bolt, run vigocli rollout skip ${bolt}`,
@@ -267,13 +266,10 @@ function runningTexts(rollout: RolloutJson): string[] {
 const suspectsText =
   "The failed or silent machines do not halt the rollout so far: their trouble is brief, within the plan's limits, or excused.";
 
-/**
- * Says what a resume does to machines that refuse the version. Servers of 0.2.0, known by giving no interval, excuse
- * such a machine instead, so nothing is said for them.
- */
-export function retryTexts({ halts, takenBack, checkinMs }: RolloutJson): string[] {
+/** Says what a resume does to machines that refuse the version. */
+export function retryTexts({ halts, takenBack }: RolloutJson): string[] {
   const isRefused = takenBack !== undefined || halts.some(({ why }) => why === "taken-back");
-  return isRefused && checkinMs !== undefined ? [retryText] : [];
+  return isRefused ? [retryText] : [];
 }
 
 const retryText =
@@ -282,12 +278,6 @@ const retryText =
 /** What has happened and what holds, a line each: the causes first. */
 export function remarksOf(rollout: RolloutJson): string[] {
   const { halts, keeping, leftOut, returned, waitingFor, state } = rollout;
-  // Servers of 0.2.0 name no machines.
-  if (state === "finished" && rollout.missing === undefined && rollout.waves.some(({ paused = 0 }) => paused > 0))
-    return [
-      ...resultLines(rollout),
-      "Machines that are frozen or held get no new version until their freeze or hold ends.",
-    ];
   if (!isUnderWay(rollout)) return resultLines(rollout);
   const holds = holdTexts(rollout);
   const fetching = fetchingText(rollout);
@@ -373,12 +363,8 @@ function afterHaltLines({ afterHalt }: RolloutPreviewJson): (readonly [label: st
   ];
 }
 
-/**
- * Says how the rollout will be judged. That is left out for a server of 0.2.0, which has other rules and names no
- * budgets.
- */
+/** Says how the rollout will be judged. */
 function judgingLines({ hasBudgets, waves }: RolloutPreviewJson): (readonly [label: string, text: string])[] {
-  if (hasBudgets === undefined) return [];
   const plan = hasBudgets
     ? "has budgets; a short failure or silence only pauses the rollout, except early in the first wave or a small one"
     : "strict; every failed run and every silent machine counts at once";

@@ -25,9 +25,9 @@ export function listedByBolt(status: StatusJson): ReadonlyMap<string, FleetPart>
   return listed;
 }
 
-/** What a list of all envoys has. A server of an earlier release tells only of the overdue ones among those that move. */
+/** What a list of all envoys has. */
 export function listedTotal(status: StatusJson): Counters {
-  return totalOf(status.arriving === undefined ? fleetParts(status) : [...listedByBolt(status).values()]);
+  return totalOf([...listedByBolt(status).values()]);
 }
 
 /** The members that are not dead, each without the machines that are known to have left it. */

@@ -27,9 +27,7 @@ export function boltJsonOf({ listed: _, ...bolt }: BoltRow): BoltJson {
   return bolt;
 }
 
-/**
- * Columns of bolts, wherever they are listed. A `wide` column is shown only with `-o wide`.
- */
+/** Columns of bolts, wherever they are listed. A `wide` column is shown only with `-o wide`. */
 export const boltColumns: readonly Column<BoltRow>[] = [
   { name: "NAME", of: ({ name }) => name },
   { name: "KEY", of: ({ id }) => shortId(id) },

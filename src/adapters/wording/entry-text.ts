@@ -2,7 +2,7 @@
 import type { EnvoyMatch } from "../../core/protocol/journal-search.ts";
 import { shortId } from "./amount-text.ts";
 
-/** The fields of orders that are durations. An entry has them in seconds, which older bolts rely on. */
+/** The fields of orders that are durations. An entry has them in seconds. */
 export const spanFields: ReadonlySet<string> = new Set(["ttl", "grace", "for"]);
 
 const spanUnits = [

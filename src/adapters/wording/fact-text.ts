@@ -12,5 +12,4 @@ export function factLines(facts: FactValues, names: readonly FactName[]): readon
   return names.map((name) => [name, factText(facts, name) || "none"]);
 }
 
-export const noFactsText =
-  "not known: the agent has not reported any yet, or the agent or its bolt is older than 0.2.0";
+export const noFactsText = "not known: the agent has not reported any yet, or is older than 0.2.0";

@@ -8,8 +8,8 @@ type Copy = Omit<JournalCopy, "bolt"> & { readonly bolt: string };
 /** So many journals get a sentence. Those that lack entries come first. */
 const notesMax = 10;
 
-/** A server of an earlier release gives no `copies`. */
-export function copyNotes({ copies = [] }: { readonly copies?: readonly Copy[] }): string[] {
+/** The notes on journals that were read from copies, the most telling first. */
+export function copyNotes({ copies }: { readonly copies: readonly Copy[] }): string[] {
   const weightOf = ({ missing, isSuperseded, standing }: Copy): number =>
     Number(standing === "member") + Number(missing.length > 0 || isSuperseded);
   const notes = copies.toSorted((a, b) => weightOf(b) - weightOf(a)).map(copyText);

@@ -7,9 +7,9 @@ import { wallText } from "../../core/kernel/time.ts";
 /** Time services correct clocks by less than this. */
 const slackMs = 60_000;
 
-/** A sentence; null when the clock is right, and for older servers, which do not report their time. */
-export function timeWarning({ nowMs, clockMs }: { readonly nowMs?: number; readonly clockMs?: number }): string | null {
-  if (nowMs === undefined || clockMs === undefined || nowMs - clockMs <= slackMs) return null;
+/** A sentence; null when the clock is right. */
+export function timeWarning({ nowMs, clockMs }: { readonly nowMs: number; readonly clockMs: number }): string | null {
+  if (nowMs - clockMs <= slackMs) return null;
   const reason = "which it saw earlier or most bolts show";
   return `the server takes the time to be ${wallText(nowMs)}, ${reason}; its clock shows ${wallText(clockMs)}`;
 }

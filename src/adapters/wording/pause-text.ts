@@ -63,7 +63,6 @@ export function pauseLines(
 
 const unheardTexts: Readonly<Record<Unheard["why"], string>> = {
   unreachable: "cannot be reached",
-  "too-old": "is of an earlier release, and ignores it",
   behind: "has not got it yet",
   clock: "considers it expired, so its clock or that of this server is wrong",
 };

@@ -7,8 +7,7 @@ interface Token {
   readonly pattern: string;
   readonly count: number;
   readonly used: number | null;
-  /** A server before 0.6.0 tells only the uses at all bolts together. */
-  readonly usesLeft?: number | null | undefined;
+  readonly usesLeft: number | null;
   readonly isRevoked: boolean;
   readonly cancelled?: string;
 }
@@ -16,14 +15,13 @@ interface Token {
 export function tokenState({
   pattern,
   count,
-  used,
   usesLeft,
   isRevoked,
   cancelled,
 }: Token): "cancelled" | "revoked" | "used" | "open" {
   if (cancelled !== undefined) return "cancelled";
   if (isRevoked) return "revoked";
-  const fewest = usesLeft === undefined ? (used ?? 0) : count - (usesLeft ?? count);
+  const fewest = count - (usesLeft ?? count);
   return isSpent({ pattern, count }, fewest) ? "used" : "open";
 }
 

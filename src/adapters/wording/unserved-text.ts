@@ -24,9 +24,8 @@ export function fateText(name: string, why: Unserved): string {
   return `${why === "removed" || why === "left" ? formerText(name) : `server ${name}`}, which ${fates[why]}`;
 }
 
-/** What the removal of a bolt leaves behind. A server of an earlier release does not say. */
-export function waitingText(waiting: number | null | undefined): string {
-  if (waiting === undefined) return "not known";
+/** What the removal of a bolt leaves behind. */
+export function waitingText(waiting: number | null): string {
   if (waiting === null) return "not known: this server has no list of its machines";
   if (waiting === 0) return "no machines, according to that bolt's last heartbeat";
   return `${countText(waiting, "machine")} without a server; for a list, run vigocli envoys expected`;

@@ -202,9 +202,3 @@ export interface AgentMachine {
   /** The moment of the next `due`; undefined while it waits for outcomes alone. */
   deadline(): Micros | undefined;
 }
-
-/** The bolts that have proven their key to an agent, and must do so on every connection from then on (KE-2). */
-export interface ProvenBolts {
-  has(bolt: BoltId): boolean;
-  add(bolt: BoltId): void;
-}

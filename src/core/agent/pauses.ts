@@ -4,7 +4,7 @@
  * while the agent runs.
  *
  * A hold that a bolt has told ends with its time, or when a bolt names it as released. One that says nothing of it may not
- * have heard of it, or be of an earlier release.
+ * have heard of it.
  */
 import { isServed } from "../fleet-model/agent.ts";
 import type { ToldPauses } from "../fleet-model/pauses.ts";

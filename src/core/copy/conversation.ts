@@ -2,9 +2,8 @@
  * The messages that a primary has sent to its standby since its greeting, and that still await their replies. This
  * decides which parts (parts.ts) go out when, and gives the replies in the order of their messages.
  *
- * A standby from 0.5.0 on answers the greeting with a session (session.ts). From then on enough parts are under way to
- * keep the line full (TR-111), and after a break the conversation can go on where it was (SB-41). Without a session one
- * part is under way at a time.
+ * The greeting goes one part at a time, and the standby answers it with a session (session.ts). From then on enough
+ * parts are under way to keep the line full (TR-111), and after a break the conversation can go on where it was (SB-41).
  */
 import { newWindow, noteBytes, notePart, partsMax, windowSize } from "../kernel/transfer.ts";
 import type { CopyPart } from "../wire/frame.ts";

@@ -3,7 +3,7 @@
  * one call. The part that completes a request is answered with the first part of the reply, and every other with a part
  * without bytes. A call without bytes asks for a further part of the reply.
  *
- * A greeting, and every message from or to a bolt before 0.5.0, goes one part at a time. The other messages are numbered
+ * A greeting goes one part at a time. The other messages are numbered
  * within a session, and many of their parts are under way at once, in any order (conversation.ts, session.ts).
  */
 import { concat, Malformed } from "../kernel/bytes.ts";

@@ -114,8 +114,6 @@ export interface SenderLine {
   readonly open: readonly CopyMessage[];
   /** Whether a further message would go out at once. */
   readonly hasRoom: boolean;
-  /** False for a standby before 0.5.0. */
-  readonly hasSession: boolean;
 }
 
 export function newSender(): Sender {

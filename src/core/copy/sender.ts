@@ -77,8 +77,7 @@ export function nextAction(sender: Sender, view: SenderView, line: SenderLine): 
       return follow(sender, phase, view, line);
     case "restoring":
       // Only the standby knows where a page ends, so it keeps the cursor. Policies are too large to ask for many at once.
-      if (line.hasSession && phase.cursor.after !== "" && phase.cursor.table !== "policies")
-        return ask({ type: "read-on" });
+      if (phase.cursor.after !== "" && phase.cursor.table !== "policies") return ask({ type: "read-on" });
       return ask({ type: "read", at: phase.at, query: scanAt(phase.cursor, view) });
     default:
       return assertNever(phase);
@@ -94,7 +93,7 @@ function follow(
   sender: Sender,
   { sent, hasBacklog }: Extract<SenderPhase, { type: "following" }>,
   view: SenderView,
-  { open, hasSession }: SenderLine,
+  { open }: SenderLine,
 ): SenderAction | Micros | null {
   const { check } = sender;
   if (check?.page === null && check.cursor !== null && check.pagesLeft > 0)
@@ -107,7 +106,7 @@ function follow(
   if (check !== null && page !== null) {
     check.asked.push(page);
     check.page = null;
-    return ask({ type: hasSession ? "read-digest" : "read", at: sent, query: page.query });
+    return ask({ type: "read-digest", at: sent, query: page.query });
   }
   return view.now < sender.heartbeatAt ? sender.heartbeatAt : ask({ type: "append", after: sent, entries: [] });
 }

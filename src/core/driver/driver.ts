@@ -452,10 +452,7 @@ export class Driver {
 
 const acknowledged = { ok: true, reply: { type: "accepted" } } as const;
 const notAcknowledged = { ok: false, why: "unreachable", perhapsDone: true } as const;
-/**
- * The caller tries again. REQUEST_INVALID would tell it that this server is of an earlier release (kernel/too-old.ts), and
- * one flipped bit would make a drain give up its target.
- */
+/** The caller tries again. A lasting refusal would let one flipped bit make a drain give up its target. */
 const arrivedDamaged: Refusal = { code: "BUSY", message: "The request has arrived damaged.", retryAfterS: 1 };
 const verificationDeferred: Refusal = {
   code: "BUSY",

@@ -62,7 +62,7 @@ export class KeeperDriver {
     this.#ctx.copies.perform(this.#primary, { type: "close" }, () => undefined);
   }
 
-  /** Takes a part of a greeting, or of any message of a primary before 0.5.0, which ignores the session in the reply. */
+  /** Takes a part of a greeting, whose reply opens a session. */
   #onLonePart(part: CopyPart, answer: (part: CopyPart) => void): void {
     // An empty part asks for the next part of the reply.
     if (part.total === 0) return answer(this.#replyParts.shift() ?? noPart);

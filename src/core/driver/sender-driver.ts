@@ -84,7 +84,6 @@ export class SenderDriver {
       const action = nextAction(this.state, view, {
         open: conversation.open(),
         hasRoom: conversation.hasRoom(toMs(view.now)),
-        hasSession: conversation.session !== undefined,
       });
       if (action === null || typeof action === "number") return void (this.dueAt = action ?? undefined);
       this.#perform(action);

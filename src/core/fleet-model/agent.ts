@@ -88,7 +88,7 @@ export type AgentRequest =
       readonly owesReport?: true;
       /** Set while a run waits for a file to download. */
       readonly download?: RunDownload;
-      /** Set when an ephemeral machine shuts down. Bolts of 0.2.0 ignore the field, and serve the check-in as usual. */
+      /** Set when an ephemeral machine shuts down. */
       readonly isLeaving?: true;
       /** The number of the last run that the agent has reported; 0 before the first. */
       readonly reported: number;
@@ -102,7 +102,6 @@ export type AgentRequest =
       readonly holds?: readonly Pause[];
       /** The facts of the machine; left out while its bolt has them. */
       readonly facts?: PackedFacts;
-      /** Missing only in recordings of older builds. */
       readonly software?: Software;
     }
   /** A part of a file that its catalog names, from any bolt. */

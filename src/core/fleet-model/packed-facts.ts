@@ -19,7 +19,7 @@ export interface PackedFacts {
   /** The `commonFacts` in their order, with one blank between them. */
   readonly common: string;
   readonly addresses: string;
-  /** The `hostFacts`, like `common`. Absent if the agent or its bolt is of 0.2.0. */
+  /** The `hostFacts`, like `common`. Absent if the agent is of 0.2.0. */
   readonly host?: string;
 }
 

@@ -16,7 +16,7 @@ export interface BanRequest {
 export interface Banned {
   readonly type: "banned";
   readonly name: string;
-  /** The names of the members that have not confirmed it, or are too old to enforce it. */
+  /** The names of the members that have not confirmed it. */
   readonly missing: readonly string[];
   readonly dryRun: boolean;
 }

@@ -88,7 +88,7 @@ export interface JournalQuery {
   readonly beforeMs: number | null;
   /** Pieces that the text has to contain. */
   readonly containing: readonly string[];
-  /** Pieces in lower case, one of which the text has to contain, in any case. Earlier releases ignore them. */
+  /** Pieces in lower case, one of which the text has to contain, in any case. */
   readonly anyOf?: readonly string[] | undefined;
   readonly limit: number;
 }

@@ -155,7 +155,7 @@ export type MembershipAnswer =
       readonly cut: readonly RowId[];
       readonly notAsked: readonly string[];
       /** The envoys that it leaves without a bolt; null if nothing is held of its fleet. */
-      readonly waiting?: number | null;
+      readonly waiting: number | null;
       /** In a dry run with a cut whose rows are held here. */
       readonly preview?: CutPreview;
       readonly dryRun: boolean;

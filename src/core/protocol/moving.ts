@@ -25,7 +25,7 @@ export interface MoveNotice {
   readonly to: BoltId;
   /** When the source let it go; 0: not known, as after a restart. */
   readonly sinceMs: number;
-  /** Absent if it is not known, as in the notices of earlier releases. */
+  /** Absent if it is not known. */
   readonly heard?: LastHeard | undefined;
 }
 

@@ -53,7 +53,7 @@ export interface PausesView {
 }
 
 /** Why a bolt does not follow an order. `clock`: it has the order, which by its clock is over. */
-export const unheardReasons = ["unreachable", "too-old", "behind", "clock"] as const;
+export const unheardReasons = ["unreachable", "behind", "clock"] as const;
 
 export interface Unheard {
   readonly bolt: BoltId;

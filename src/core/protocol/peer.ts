@@ -120,7 +120,7 @@ export interface EnrollmentRequest {
   readonly isRename?: true;
 }
 
-/** `actor` is the operator whose order the request relays; older releases do not send it. */
+/** `actor` is the operator whose order the request relays. */
 export type PeerRequest = BareRequest & { readonly actor?: Actor };
 
 type BareRequest =
@@ -134,15 +134,16 @@ type BareRequest =
   | { readonly type: "offer"; readonly rows: readonly SignedRow[]; readonly profiles: readonly SignedProfile[] }
   /** Relays the proof of a joining bolt to the minter of its invite; `page`: a page of the reply. */
   | { readonly type: "redeem"; readonly proof: JoinProof; readonly page: number }
-  /** Sent by a joining bolt to the join port. Older releases send no `level`. */
+  /** Sent by a joining bolt to the join port. One without a `level` is too old. */
   | { readonly type: "join"; readonly proof: JoinProof; readonly page: number; readonly level?: number }
   | { readonly type: "newest-beacon"; readonly author: BoltId }
   | { readonly type: "heads"; readonly author: BoltId }
-  /** Asks an elder to remove a younger bolt, for an operator. Older bolts cannot read `removed-unasked`. */
+  /** Asks an elder to remove a younger bolt, for an operator.  */
   | {
       readonly type: "remove";
       readonly target: BoltId;
       readonly cut: readonly RowId[] | null;
+      /** For 0.6.0, which answers `removed-unasked` only if it is sent this. */
       readonly readsUnasked?: true;
     }
   /** The ancestry of the ADMIT of the caller, oldest first, for a bolt whose roster does not have it. */
@@ -176,7 +177,7 @@ type BareRequest =
   /** Requests a page of the policy with this digest, from this byte on. */
   | { readonly type: "policy-page"; readonly tree: string; readonly from: number }
   | FilePartRequest
-  /** Has a standby verify these files on its disk. Bolts up to 0.4.0 refuse it. */
+  /** Has a standby verify these files on its disk. */
   | { readonly type: "check-files"; readonly digests: readonly string[] }
   /** Starts, stops or shows a drain or rebalance, for an operator at the caller. */
   | { readonly type: "move"; readonly request: MoveRequest }
@@ -232,7 +233,7 @@ type BareRequest =
   /** Requests the called bolt's counts of runs and failing envoys, from this hour on. */
   | { readonly type: "run-hours"; readonly from: number }
   | InheritedRequest
-  /** Requests the changes of these agent tables. Older bolts refuse it. */
+  /** Requests the changes of these agent tables. */
   | { readonly type: "agent-tables"; readonly requests: readonly TableRequest[] }
   /** Requests a page of the runs stored at the called bolt. */
   | { readonly type: "runs"; readonly query: RunQuery };

@@ -54,7 +54,7 @@ export interface Progress {
   readonly asked: readonly EnvoyId[];
   /**
    * Machines that other bolts ask for and that it serves, by `shortKey`: those that still bake, and the others. One that
-   * bakes and that nobody asks for was hurt by an earlier version, and goes first; 0.2.0 ignores it.
+   * bakes and that nobody asks for was hurt by an earlier version, and goes first.
    */
   readonly baking: readonly string[];
   readonly judged: readonly string[];
@@ -94,7 +94,7 @@ export interface ReportsReply {
   readonly roles?: RolesReport;
 }
 
-/** Asks for the machines of the called bolt that a finished rollout has left out. Bolts of 0.2.0 refuse it. */
+/** Asks for the machines of the called bolt that a finished rollout has left out. */
 export interface MissingRequest {
   readonly type: "rollout-missing";
   readonly of: RowId;

@@ -27,8 +27,8 @@ export interface RolloutPreview {
   readonly base: number | null;
   /** Set if this bolt lacks the base or a file of it, so that it would refuse an abort. */
   readonly lacksBase?: boolean;
-  /** Whether the plan has budgets for noise. Servers of 0.2.0 leave it out. */
-  readonly hasBudgets?: boolean;
+  /** Whether the plan has budgets for noise. */
+  readonly hasBudgets: boolean;
   readonly afterHalt?: AfterHalt;
   /** `hostnames` has the first ten. `off` and `failing` count those that were so at the publish. */
   readonly waves: readonly (PlannedWave & {
@@ -131,7 +131,7 @@ export interface RolloutBrief {
   readonly startedMs: number;
   /** The first twenty, oldest first. */
   readonly halts: readonly HaltReport[];
-  /** The names of the first bolts that have to pass the wave, and have no stream, are too old or serve another version. */
+  /** The names of the first bolts that have to pass the wave, and have no stream or serve another version. */
   readonly heldBy: readonly string[];
   /** The canaries that hold it because they are unfit. A new publish chooses others. */
   readonly unfitCanaries: readonly Hostname[];
@@ -187,7 +187,7 @@ export interface RolloutStatus extends RolloutBrief, RolesOutcome {
   /** Those of the machines named in `halts` that have taken the version back by themselves; left out without any. */
   readonly takenBack?: readonly Hostname[];
   /** The check-in interval of the answering bolt. */
-  readonly checkinMs?: number;
+  readonly checkinMs: number;
   /** When it will finish if nothing goes wrong; left out unless it is going on. */
   readonly expectedEndMs?: number;
   /** Set while a finished version is the newest, unless it has left no machine out. */

@@ -13,7 +13,7 @@ import type { FailedGroup } from "./failed-groups.ts";
 export interface RunQuery {
   /** A hostname, a key or the beginning of a key. */
   readonly envoy: string | null;
-  /** `envoy` is any name or the address of forgotten machines. A bolt before 0.4.0 ignores this. */
+  /** `envoy` is any name or the address of forgotten machines. */
   readonly isForgotten?: true | undefined;
   readonly number: number | null;
   readonly status: EnvoyStatus | null;
@@ -26,7 +26,7 @@ export interface RunQuery {
   readonly limit: number;
   /** If set, asks a standby for the runs in its copy of this primary's database. */
   readonly copyOf?: BoltId;
-  /** Only the newest run of each envoy. A standby of an earlier release ignores this. */
+  /** Only the newest run of each envoy. */
   readonly newestOnly?: true | undefined;
 }
 

@@ -50,13 +50,11 @@ export function claimedNamesOf(texts: readonly string[]): { patterns: readonly s
 
 /** Why a bolt cannot take the rest, given the name of the active bolt that has it. */
 export function restRefusal(holder: string | undefined): Refusal | null {
-  if (holder !== undefined) {
-    return {
-      code: "PATTERN_OVERLAP",
-      message: `Only one bolt can take the rest, and ${holder} has it.`,
-      value: restPattern.text,
-      next: `leave out spanner.take_rest here, or first drain ${holder} or give the rest up there`,
-    };
-  }
-  return null;
+  if (holder === undefined) return null;
+  return {
+    code: "PATTERN_OVERLAP",
+    message: `Only one bolt can take the rest, and ${holder} has it.`,
+    value: restPattern.text,
+    next: `leave out spanner.take_rest here, or first drain ${holder} or give the rest up there`,
+  };
 }

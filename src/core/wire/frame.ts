@@ -14,7 +14,7 @@ export interface CopyPart {
   readonly from: number;
   readonly total: number;
   readonly bytes: Uint8Array;
-  /** From 0.5.0 on, the reply to a greeting names a session, and all later parts carry it. */
+  /** The reply to a greeting names a session, and all later parts carry it. */
   readonly session?: number | undefined;
   /** The number of the message in the session, from 1. A call with 0 asks to resume the session. */
   readonly number?: number | undefined;

@@ -52,10 +52,7 @@ function loadRecord(): Record<string, Made> {
     const record = JSON.parse(readFileSync(recordFile, "utf8")) as { tools: string; made: Record<string, Made> };
     if (record.tools === tools) return record.made;
   }
-  // After a checkout of 0.2.0 or earlier, these would tell the compiler that its files are still there.
-  const compilerRecords = readdirSync(buildDir).filter((name) => name.endsWith(".tsbuildinfo"));
-  for (const name of [...compilerRecords, "run", ...sourceFolders])
-    rmSync(join(buildDir, name), { recursive: true, force: true });
+  for (const name of ["run", ...sourceFolders]) rmSync(join(buildDir, name), { recursive: true, force: true });
   return {};
 }
 

@@ -40,7 +40,7 @@ export interface TlsTarget {
 export interface SocketTarget {
   readonly socket: string;
   readonly user: string | null;
-  /** Used when nobody listens at the socket: a crash leaves the file behind, and older servers have no socket. */
+  /** Used when nobody listens at the socket: a crash leaves the file behind. */
   readonly otherwise: () => TlsTarget;
 }
 

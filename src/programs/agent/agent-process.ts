@@ -49,7 +49,6 @@ export interface BoltRequest {
 export type BoltResponse =
   | { readonly ok: true; readonly reply: Uint8Array }
   | { readonly ok: false; readonly why: "unreachable" | "wrong-identity" | "late"; readonly detail: string }
-  /** The bolt runs a release that lacks this method. */
   | { readonly ok: false; readonly why: "busy"; readonly retryMs: number; readonly detail: string };
 
 export interface ApplyOutcome {

@@ -15,7 +15,6 @@ import { fetchPublished } from "./dry-run/ask-bolt.ts";
 import { givesName, settingsOf, type AskOptions } from "./enroll.ts";
 import { isCopy, type Folders } from "./instance.ts";
 import { hostnameOf } from "./options.ts";
-import { provenBoltsIn } from "./proven-bolts.ts";
 import { placeIn } from "./run.ts";
 
 const onCopy = "on a copy of that machine, enroll with --new-key";
@@ -77,13 +76,12 @@ function whyNotPinned({ state, authors }: AskOptions): Refusal | null {
 async function whyNotKnown(place: SavedEnrollment, { state, openConnections }: AskOptions): Promise<Refusal | null> {
   const ignore = (): void => undefined;
   const tls = envoyTlsOf(state.openKey(createEd25519()));
-  const proven = { ...provenBoltsIn(state), add: ignore };
-  const connections = openConnections({ tls, proven, onPush: ignore, onLost: ignore });
+  const connections = openConnections({ tls, onPush: ignore, onLost: ignore });
   const given = await fetchPublished((request) => connections.send(request), place, null);
   connections.close();
   if (given.ok) return null;
   const { refusal } = given;
   if (refusal.code === "ENVOY_REMOVED") return { ...refusal, next: "enroll with --new-key" };
   if (refusal.code === "ENVOY_UNKNOWN") return { ...refusal, next: "restart the agent, or enroll with --new-key" };
-  return refusal.code === "BOLT_TOO_OLD" ? null : refusal;
+  return refusal;
 }

@@ -69,23 +69,13 @@ function unfinished(names: readonly string[]): Refused {
   return new Refused({ code: "ENROLMENT_UNCERTAIN", message, value: names.join(", "), next });
 }
 
-/**
- * Rewords a refusal for `vigo rename`. An older bolt takes the request for an enrollment, and answers
- * HOSTNAME_ON_RECORD.
- */
+/** Rewords the lack of an answer for `vigo rename`. */
 function asRename(refused: Refused, { assignment }: SavedEnrollment): Refused {
   const { refusal } = refused;
+  if (refusal.code !== "NO_ANSWER") return refused;
   const at = assignment.message.addresses.join(", ");
-  if (refusal.code === "NO_ANSWER")
-    return new Refused({
-      ...refusal,
-      message: "The bolt that serves this machine did not answer in time.",
-      value: refusal.value === "" ? at : (refusal.value ?? at),
-    });
-  if (refusal.code !== "HOSTNAME_ON_RECORD") return refused;
-  const message = "The bolt that serves this machine is too old to rename it; nothing was changed.";
-  const next = "upgrade vigosrv on that bolt, or move the machine with vigocli spanner bolt reassign";
-  return new Refused({ code: "BOLTS_BEHIND", message, value: at, next });
+  const message = "The bolt that serves this machine did not answer in time.";
+  return new Refused({ ...refusal, message, value: refusal.value === "" ? at : (refusal.value ?? at) });
 }
 
 /**

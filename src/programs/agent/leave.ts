@@ -76,7 +76,7 @@ async function signOff({ state, root, log, openConnections }: LeaveOptions, time
       onApplied: () => undefined,
       onFailed: (caught) => end(caught),
       onStep: (reply) => {
-        if (agent.process.hasEnded()) end(reply?.type === "left" ? null : new Refused(boltBehind));
+        if (agent.process.hasEnded()) end(reply?.type === "left" ? null : new Refused(last));
         if (reply?.type !== "wait" && reply?.type !== "refused") return;
         // Another bolt only points to the silent owner, and its advice is for a machine that stays.
         if (reply.refusal.code === "OWNER_ELSEWHERE") return;
@@ -115,10 +115,4 @@ const agentBusy: Refusal = {
   code: "TIMEOUT",
   message: "The running agent has not stopped in time, so the machine has not left.",
   next: "repeat the command with a longer --timeout, or stop the agent first",
-};
-
-const boltBehind: Refusal = {
-  code: "BOLTS_BEHIND",
-  message: "The bolt that serves this machine is too old to let it leave.",
-  next: "upgrade vigosrv there, or on a server run vigocli envoys remove HOSTNAME",
 };

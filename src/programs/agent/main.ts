@@ -62,6 +62,7 @@ const waitDefault = "10m";
 
 const program = createProgram();
 
+// For 0.6.0, whose bootstrap script says `enrol`, also to an installed package.
 addCommonFlags(program.command("enroll").alias("enrol"))
   .description("Enroll this machine with a token.")
   .option("--token <text>", "as vigocli envoys token create printed it")
@@ -288,11 +289,10 @@ function openState(
 async function loadConnections(): Promise<(options: ConnectionOptions) => Connections> {
   const { AgentConnections } = await import("../../../transports/grpc/agent-connections.ts");
   const { machineSettings } = await import("../../adapters/os/proxy-settings.ts");
-  return ({ tls, proven, stays, onPush, onDryRun, onLost }) =>
+  return ({ tls, stays, onPush, onDryRun, onLost }) =>
     new AgentConnections({
       tls,
       stays,
-      proven,
       connectMs,
       proxySettings: machineSettings,
       onPush,

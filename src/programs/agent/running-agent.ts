@@ -5,7 +5,7 @@
 import { withFailure, type AppliedRun, type AwaitedFile } from "../../core/fleet-model/run.ts";
 import type { Hindrance } from "../../core/fleet-model/upgrade.ts";
 import { isServed, type AgentReply } from "../../core/fleet-model/agent.ts";
-import type { AgentBoot, EnrollmentSettings, ProvenBolts, RefusedPolicy, SavedWork } from "../../core/agent/machine.ts";
+import type { AgentBoot, EnrollmentSettings, RefusedPolicy, SavedWork } from "../../core/agent/machine.ts";
 import { signerOf, type KeyPair } from "../../core/driver/keys.ts";
 import { envoyIdOf, type EnvoyId } from "../../core/kernel/id.ts";
 import { quoted } from "../../core/kernel/text.ts";
@@ -22,7 +22,6 @@ import { required } from "../../core/kernel/assert.ts";
 import { duplicateAdvice } from "../../adapters/wording/duplicate-text.ts";
 import { AuthorsGate } from "./authors/gate.ts";
 import { gatherFacts } from "./machine-facts.ts";
-import { provenBoltsIn } from "./proven-bolts.ts";
 import { termsText } from "../../adapters/wording/pause-text.ts";
 import { byClock, type Pause } from "../../core/roster/pause-rows.ts";
 import type { ApplyOptions } from "./apply.ts";
@@ -50,7 +49,6 @@ export interface ConnectionOptions {
   readonly tls: EnvoyTls;
   /** Whether the agent keeps running; false for a single run. */
   readonly stays?: boolean;
-  readonly proven: ProvenBolts;
   readonly onPush: () => void;
   readonly onDryRun?: (endpoint: BoltRequest["endpoint"], job: number) => void;
   readonly onLost: (lost: LostConnection) => void;
@@ -112,7 +110,6 @@ export function startAgent(options: AgentOptions): RunningAgent {
   const connections = options.openConnections({
     tls: envoyTlsOf(key),
     stays: !options.isOnce,
-    proven: provenBoltsIn(state),
     onPush: () => process.onPush(),
     onLost: (lost) => onLost(lost, process, log),
   });

@@ -212,13 +212,19 @@ export class Session {
 
 /** The fields of the verb's answer. Throws `Refused` for a refusal, and ANSWER_INVALID for another verb's answer. */
 export function fieldsOf<Name extends VerbName>(verb: Name, json: AnswerJson): Answer<Name> {
-  if (json.answer === "refused") throw new Refused(json.refusal);
+  if (json.answer === "refused") throw new Refused(withUpgradeHint(json.refusal));
   const { answer, ...fields } = json;
   const expected: readonly string[] = routes[verb].answers;
   // Beyond the kind of its answer, the server is trusted to keep to the verb's schema.
   if (expected.includes(answer)) return fields as unknown as Answer<Name>;
   const message = `The server gave an unexpected answer (expected: ${expected.join(" or ")}).`;
   throw new Refused({ code: "ANSWER_INVALID", message, value: String(answer) });
+}
+
+/** vigocli asks only for routes and keys that its own release knows, so a server that lacks one runs another. */
+function withUpgradeHint(refusal: Refusal): Refusal {
+  const isUnknown = refusal.code === "NOT_FOUND" || refusal.message.includes("This key is not known here");
+  return isUnknown ? { ...refusal, next: "upgrade the server, or use the vigocli of its release" } : refusal;
 }
 
 function formatOf(text: string): OutputFormat {

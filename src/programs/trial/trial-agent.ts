@@ -50,8 +50,7 @@ export class TrialMachine {
       onDelay: () => undefined,
       isReenrollment: false,
       state: new StateDir(this.state, (warning) => log.warn(warning)),
-      openConnections: ({ tls, proven, onPush }) =>
-        new AgentConnections({ tls, proven, connectMs, onPush, onLost: () => undefined }),
+      openConnections: ({ tls, onPush }) => new AgentConnections({ tls, connectMs, onPush, onLost: () => undefined }),
     });
   }
 

@@ -40,7 +40,7 @@ const badChange = `  - directory: /etc/profile.d
 /** A file that all of its machines get. */
 export const managedFile = "etc/motd";
 
-/** Writes `stacks/` of a server's data directory, ready to be published, and returns its path. Releases before 0.3.0 need edition 1. */
+/** Writes `stacks/` of a server's data directory, ready to be published, and returns its path. Agents before 0.3.0 need edition 1. */
 export function writeTrialStacks(dataDir: string, edition: Edition = 2): string {
   const head = edition === 2 ? "edition: 2\n" : "";
   const stacks = join(dataDir, "stacks");

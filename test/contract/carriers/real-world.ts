@@ -129,7 +129,6 @@ function startAgent(enrollment: EnrollmentSettings, hasShortTimeout: boolean): R
   const connections = new AgentConnections({
     tls: envoyTlsOf(key),
     stays: true,
-    proven: new Set(),
     connectMs: waitTimeoutMs,
     onPush: () => {
       news.push({ type: "pushed" });

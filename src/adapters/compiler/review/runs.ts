@@ -30,12 +30,12 @@ const shellTexts: Reviewer = {
       if (found !== undefined) {
         const message =
           `\`${found.word}\` is a word of bash, and this is run by /bin/sh: where that is dash, as on Debian, the ` +
-          `resource fails, and agents of 0.1.0 take a wrong answer. Write ${found.instead}.`;
+          `resource fails. Write ${found.instead}.`;
         return [{ field: [field], message, value: text }];
       }
       const complaint = syntaxComplaint(text, files);
       if (complaint === null) return [];
-      const message = `/bin/sh cannot parse this (${complaint}): the resource fails, and agents of 0.1.0 read a no.`;
+      const message = `/bin/sh cannot parse this (${complaint}), so the resource fails.`;
       return [{ field: [field], message, value: text }];
     }),
 };
@@ -88,7 +88,7 @@ function fileRemarks({ content, values = [], source, secrets }: FileResource, fi
   const privacy = source === undefined ? null : files.privacyOf(source);
   if (privacy === "key" || [content, ...values].some((text) => privateKeysIn(text).length > 0)) {
     const message =
-      "This file holds a private key and has no mode. A new one gets 0600, but 0644 from agents of 0.1.0, and one that " +
+      "This file holds a private key and has no mode. A new one gets 0600, but one that " +
       `exists keeps the mode that it has. ${sayMode}`;
     return [{ field: ["file"], message }];
   }
@@ -100,7 +100,7 @@ function fileRemarks({ content, values = [], source, secrets }: FileResource, fi
 function lineRemarks({ line, secrets }: LineResource): Remark[] {
   if (secrets !== undefined || privateKeysIn(line).length === 0) return [];
   const message =
-    "This line holds a private key, which agents of 0.1.0 report in their runs and write to a new file of mode 0644. " +
+    "This line holds a private key, and a file that exists keeps the mode that it has. " +
     "Write the key below `secrets`, and give the line `replaces`.";
   return [{ field: ["line"], message }];
 }

@@ -21,7 +21,11 @@ export const commandErrors = {
   AUTH_TOKEN_UNKNOWN: ["notFound", "This server has made no such access token.", "vigocli auth token list"],
   BAD_USAGE: ["misused", "The command, an option or an argument is wrong.", "the same command with --help"],
   BOLTS_BEHIND: ["conflict", "Some bolts are too old for this change.", "upgrade them first", "hostname-denied"],
-  BOLT_TOO_OLD: ["conflict", "A bolt runs a release that cannot do this.", "upgrade that bolt"],
+  BOLT_TOO_OLD: [
+    "conflict",
+    "A bolt runs a release that is too old to work with the other.",
+    "upgrade through each release, or upgrade all bolts at once",
+  ],
   BUSY: [
     "unavailable",
     "The server or agent has too much under way, or is stopping.",

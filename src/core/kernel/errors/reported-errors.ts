@@ -28,7 +28,7 @@ export const reportedErrors = {
   BOLT_UNPROVEN: [
     "failed",
     "The server at a bolt's address does not prove that bolt's key.",
-    "check which server and release answer there",
+    "check which server answers there",
   ],
   CATALOG_BAD: ["failed", "The resources cannot be put in order, as with a cycle.", "vigocli config validate"],
   CHECK_FAILED: [

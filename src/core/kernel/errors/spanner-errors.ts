@@ -117,12 +117,6 @@ export const membershipErrors = {
   TOKEN_VOID: ["denied", "The bolt that minted the invite is gone or has forgotten it.", makeNewInvite],
   TOO_MANY_INVITES: ["denied", "The bolt has as many open invites as it allows.", "revoke those that are not needed"],
   TTL_INVALID: ["invalid", "The lifetime is out of range.", "give another --ttl"],
-  VERSION_UNSUPPORTED: [
-    "failed",
-    "Two bolts share no version of the protocol.",
-    "upgrade the older of the two bolts",
-    "shows-next",
-  ],
   WITHDRAWN: [
     "failed",
     "The change was dropped: it is not needed, or the server is no longer a member.",

@@ -142,11 +142,6 @@ export const checkInFirst: Refusal = {
   next: "run `vigo run --once`, then repeat this command",
 };
 
-export function cannotRename(bolt: string): Refusal {
-  const message = `Bolt ${bolt} owns the new hostname, but its release is too old to accept a renamed machine; nothing was renamed.`;
-  return { code: "BOLTS_BEHIND", message, value: bolt, next: "upgrade vigosrv there" };
-}
-
 export function enrollmentTokenRefused(why: string): Refusal {
   return {
     code: "VOUCHER_REFUSED",

@@ -1,6 +1,6 @@
 /**
  * Tells linked peers the state of this bolt's disk. A report needs no write, so it also leaves a bolt whose disk hangs.
- * It holds until the next one, or until the stream ends. Bolts of earlier releases ignore it.
+ * It holds until the next one, or until the stream ends.
  */
 import type { BoltId } from "../../kernel/id.ts";
 import { statesFor, type DiskReport } from "../../protocol/disk.ts";

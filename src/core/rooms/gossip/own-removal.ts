@@ -14,7 +14,7 @@ import type { SignedRow } from "../../roster/row.ts";
 import { effectOf, witnessesOf, type ShownRemoval } from "../../roster/shown-removal.ts";
 import type { GossipContext, GossipRoom } from "./state.ts";
 
-/** A peer has refused this bolt with a row. A peer of release 0.4.0 or earlier sends no grounds. */
+/** A peer has refused this bolt with a row. */
 export function onRemovalShown(
   { state }: GossipRoom,
   by: BoltId,

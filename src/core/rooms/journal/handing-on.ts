@@ -95,7 +95,7 @@ export function handOn(
   const request: KeepJournal = { type: "keep-journal", bolt, shelf: null, seq: head.seq, asOfMs: 0 };
   const others = replicasOfGone(state, world).map(offerOf);
   const handing: HandingOn = { type: "handing-on", successor, others, keepers: [] };
-  ctx.gather(call, { kind: "records", bolts: witnessesOf(state, world), request }, handing);
+  ctx.gather(call, { kind: "records", bolts: witnessesOf(world), request }, handing);
 }
 
 /** Notes a witness that has this bolt's journal, and offers it the next of the others. True if there is one. */

@@ -75,7 +75,7 @@ export class Journal implements Room<JournalContinuations, JournalState> {
       },
       member: {
         "end-sign-ins": (request, call) => endSignInsHere(call, request, ctx),
-        journal: (query, call) => ctx.load(withinKept(query, this.#head()), { type: "peer", call, replica: null }),
+        journal: (query, call) => ctx.load(query, { type: "peer", call, replica: null }),
         "journal-head": ({ head }, call, from) => {
           onHead(state, from, head, ctx);
           keeping.keepWitnessed(state, from, null, ctx);
@@ -191,13 +191,4 @@ export class Journal implements Room<JournalContinuations, JournalState> {
     const { records, more } = page.type === "journal" ? page : { records: [], more: false };
     return { type: "journal", records: records.filter(({ seq }) => seq <= head.seq), more, head };
   }
-}
-
-/**
- * For the sake of earlier releases, skips the entries that only wait to be dropped. Those releases would take a page of
- * such entries for the end of the journal.
- */
-function withinKept(query: JournalQuery, head: JournalHead): JournalQuery {
-  const after = head.seq - journalLimits.kept;
-  return query.isForward && after > (query.after ?? 0) ? { ...query, after } : query;
 }

@@ -1,6 +1,6 @@
 /**
  * Decides which entries a listing shows. Each bolt is asked for the entries whose text has certain pieces. That finds
- * too many, and a bolt of an earlier release ignores `anyOf`, so the asking bolt looks at each entry once more.
+ * too many, so the asking bolt looks at each entry once more.
  */
 import { isKeyBeginning } from "../../fleet-model/record.ts";
 import { parseBoltId, type BoltId } from "../../kernel/id.ts";

@@ -27,8 +27,8 @@ export interface JournalState {
   readonly alarms: Set<BoltId>;
   /** The bolts whose new entries are being read. The value is true if the bolt has sent another head meanwhile. */
   readonly following: Map<BoltId, boolean>;
-  /** The last entry number sent to each peer on its current stream; null if the peer keeps no journal. */
-  readonly told: Map<BoltId, number | null>;
+  /** The last entry number sent to each peer on its current stream. */
+  readonly told: Map<BoltId, number>;
   tellAt: Micros | null;
   readonly replicas: Replicas;
   /** The bolts whose replicas are being filled. */

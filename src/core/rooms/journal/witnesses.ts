@@ -80,13 +80,13 @@ function membersAfter(bolt: BoltId | null, { roster }: World): BoltId[] {
 }
 
 /** The witnesses of this bolt. */
-export function witnessesOf(_state: JournalState, world: World): BoltId[] {
+export function witnessesOf(world: World): BoltId[] {
   const able = membersAfter(world.self, world).filter((bolt) => world.links.has(bolt));
   return able.slice(0, keeperCount);
 }
 
 export function untoldWitnesses(state: JournalState, head: JournalHead, world: World): BoltId[] {
-  return head.seq === 0 ? [] : witnessesOf(state, world).filter((bolt) => state.told.get(bolt) !== head.seq);
+  return head.seq === 0 ? [] : witnessesOf(world).filter((bolt) => state.told.get(bolt) !== head.seq);
 }
 
 /** Sends this bolt's head to the witnesses that lack it. */

@@ -37,8 +37,7 @@ export type Verdict =
 
 /**
  * Whether the request is a return: a member has lost its database but still has its key, and asks for the roster again
- * without an invite (AD-29). Such a claim names the GENESIS where others name the invite's MINT row. A bolt of an
- * earlier release answers it with ALREADY_MEMBER.
+ * without an invite (AD-29). Such a claim names the GENESIS where others name the invite's MINT row.
  */
 export function isReturn({ genesis, mint }: Pick<JoinClaim, "genesis" | "mint">): boolean {
   return mint === genesis;

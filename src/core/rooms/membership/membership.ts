@@ -5,6 +5,7 @@
  * This file routes each request and outcome to its feature. After every input the log writer starts the next row
  * (log-writer.ts) and the standing is read from the roster again (standing.ts). Rules: docs/contributing/rules/ADMISSIONS.md.
  */
+import { boltTooOld, joinLevelMin } from "../../kernel/oldest-peer.ts";
 import { clonePlain } from "../../kernel/collections.ts";
 import type { Deadline, Micros } from "../../kernel/time.ts";
 import type { JoinProof } from "../../protocol/peer.ts";
@@ -41,7 +42,7 @@ import {
   onTakeover,
   onProbed,
 } from "./declare-dead.ts";
-import { noteRecoveryRows, onLevelsGathered, onReplaceRecovery, showRecovery, whyTooOld } from "./recovery-key.ts";
+import { noteRecoveryRows, onMembersAnswered, onReplaceRecovery, showRecovery } from "./recovery-key.ts";
 import { answerSignedRemoval, onSignedRemoval } from "./remove-signed.ts";
 import { endReading, onCopiedRows, readCopies } from "./copied-rows.ts";
 import { followPeers, whyNotStandalone } from "./pairing.ts";
@@ -127,7 +128,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
       followUp: { heads: (_, call, reply, round) => takeHeads(call, reply, round, ctx) },
       gathered: {
         heads: (removal, _, replies) => onHeadsGathered(removal, replies, room, ctx),
-        "recovery-replace": (request, call, replies) => onLevelsGathered(call, request, replies, room, ctx),
+        "recovery-replace": (request, call, replies) => onMembersAnswered(call, request, replies, room, ctx),
         promote: (probe, call, replies) => onPrimaryProbed(call, probe, replies, room, ctx),
         probe: (probe, call, replies) => onProbed(call, probe, replies, room, ctx),
       },
@@ -173,10 +174,8 @@ export class Membership implements Room<MembershipContinuations, MembershipState
     ctx: MembershipContext,
   ): void {
     const source = from.type === "anonymous" ? from.source : null;
-    const refusal =
-      source === null
-        ? null
-        : (takeAttempt(this.#room.state.attempts, source, ctx.world.now) ?? whyTooOld(request.level));
+    const tooOld = (request.level ?? 0) < joinLevelMin ? boltTooOld : null;
+    const refusal = source === null ? null : (takeAttempt(this.#room.state.attempts, source, ctx.world.now) ?? tooOld);
     if (refusal !== null) {
       ctx.note({ what: "join-refused", detail: refusal.code });
       return ctx.refuse(call, refusal);

@@ -1,8 +1,8 @@
 /**
- * Replaces the recovery key (KE-13). Older releases would keep trusting the former key, so every member must
- * first report a protocol level that supports the change, and no older release may join afterwards.
+ * Replaces the recovery key (KE-13). Every member has to answer first, because one that is cut off would go on
+ * trusting the former key.
  *
- *   requested at the oldest bolt --all members report their level--> RECOVERY queued --on disk--> answered
+ *   requested at the oldest bolt --all members answer--> RECOVERY queued --on disk--> answered
  */
 import { sameTexts } from "../../kernel/collections.ts";
 import type { BoltId } from "../../kernel/id.ts";
@@ -83,7 +83,7 @@ function whyNotReplace({ genesis, by, former, key, cut }: RecoveryReplacement, w
   return whyNoWrites(world);
 }
 
-export function onLevelsGathered(
+export function onMembersAnswered(
   call: CallId,
   request: RecoveryReplacement,
   replies: readonly MemberReply[],
@@ -98,11 +98,11 @@ export function onLevelsGathered(
   if (!queueRow(state, { type: "recovery", call, request, asked })) ctx.refuse(call, refusals.busy);
 }
 
-/** Refuses unless every other member has answered, with a protocol level that knows RECOVERY rows. */
+/** Refuses unless every other member has answered. */
 function whyNotAll(replies: readonly MemberReply[], world: World): Refusal | null {
   const missing = missingBolts(replies, "peer-view", world);
   if (missing.length === 0) return null;
-  const message = "The recovery key was not replaced, because some bolts did not confirm that they support a new key.";
+  const message = "The recovery key was not replaced, because some bolts did not answer, and would go on trusting it.";
   return { code: "NO_ANSWER", message, value: missing.join(", "), next: "start or remove them, then ask again" };
 }
 
@@ -133,11 +133,4 @@ export function noteRecoveryRows(rows: readonly SignedRow[], ctx: MembershipCont
       ctx.note({ what: "recovery-used", about: body.target, detail: id });
     }
   }
-}
-
-/** Releases before 0.1-beta send no level. */
-export function whyTooOld(level: number | undefined): Refusal | null {
-  if ((level ?? 0) >= 6) return null;
-  const message = "The release of the joining server is too old for this spanner.";
-  return { code: "BOLT_TOO_OLD", message, next: "upgrade it, then join with the same invite" };
 }

@@ -151,7 +151,7 @@ export function onPeerRemove(
 ): void {
   const { world } = ctx;
   const view = world.roster.view();
-  const requester: Requester = { type: "peer", call, readsUnasked: request.readsUnasked === true };
+  const requester: Requester = { type: "peer", call };
   if (!isMember(world)) return refuse(requester, refusals.notAMember(standingOf(world).phase), ctx);
   const target = view.byId.get(request.target);
   if (target === undefined) return refuse(requester, refusals.keyUnknown(request.target), ctx);
@@ -194,10 +194,9 @@ export function onRemoveSettled(order: RemoveOrder, outcome: Outcome<SignedRow>,
   ctx.note({ what: "removed", about: order.target, detail: id });
   const { requester, notAsked } = order;
   if (requester.type === "peer") {
-    const isTold = requester.readsUnasked === true && notAsked.length > 0;
     return ctx.respond(
       requester.call,
-      isTold ? { type: "removed-unasked", row: id, notAsked } : { type: "removed", row: id },
+      notAsked.length > 0 ? { type: "removed-unasked", row: id, notAsked } : { type: "removed", row: id },
     );
   }
   ctx.respond(requester.call, {

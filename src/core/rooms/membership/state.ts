@@ -45,8 +45,6 @@ export const membershipLimits = {
 export interface Requester {
   readonly type: "admin" | "peer";
   readonly call: CallId;
-  /** The peer can read the reply `removed-unasked`. */
-  readonly readsUnasked?: boolean;
 }
 
 /** A join proof that waits for its answer. */
@@ -180,7 +178,7 @@ export interface PendingJoin {
   readonly window: PartWindow;
   /** The most telling failure so far. */
   readonly worst: JoinFailure | null;
-  /** What the invite has brought. It is taken if the return that follows fails, as it does at an earlier release. */
+  /** What the invite has brought. It is taken if the return that follows fails. */
   readonly proven?: ProvenAdmission;
 }
 

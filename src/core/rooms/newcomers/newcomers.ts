@@ -1,8 +1,7 @@
 /**
  * The newcomers room tells all bolts of the machines that this bolt's fleet does not show: how many seats are taken
  * with those that it expects (QU-120), whose enrollment it has refused (EN-120), how many have signed off, and which
- * have failed and are forgotten (EP-111). It sends nothing while there are none. A bolt before 0.3.0 refuses the report,
- * and sends none.
+ * have failed and are forgotten (EP-111). It sends nothing while there are none.
  */
 import type { AgentCaller, AgentReply, AgentRequest } from "../../fleet-model/agent.ts";
 import { clonePlain } from "../../kernel/collections.ts";

@@ -69,13 +69,13 @@ export function askAhead(files: FilesState, ctx: PolicyContext): string | null {
 /** Returns false if the line to that bolt is full. The window counts bytes, so many small files fit it at once. */
 function askForPart(files: FilesState, fetch: FileFetch, bolt: BoltId, ctx: PolicyContext): boolean {
   const line = files.lines.get(bolt) ?? newLine(files, bolt);
-  const most = partsMax;
   const askedMs = toMs(ctx.world.now);
   const { file, attempt } = fetch;
   const { digest } = file;
   const from = fetch.asked * partBytes;
   const length = partLength(file, from);
-  if (line.calls >= most || line.askedBytes + length > partBytes * windowSize(line.window, askedMs, most)) return false;
+  if (line.calls >= partsMax || line.askedBytes + length > partBytes * windowSize(line.window, askedMs, partsMax))
+    return false;
   line.calls++;
   line.askedBytes += length;
   const asked = { bolt, line: line.number, digest, attempt, part: fetch.asked++, length, askedMs };

@@ -1,7 +1,7 @@
 /**
  * Works out the failures of a silent bolt from its newest runs, in the copy at its standby.
  *
- *   a copy:         pages of the newest runs that failed --> the same for degraded ones --> earlier runs
+ *   pages of the newest runs that failed --> the same for degraded ones --> earlier runs
  *
  * Only a few pages are read of each kind, so in a large fleet a series is known from its last runs alone.
  */
@@ -27,15 +27,7 @@ type Status = NonNullable<RunReading["status"]>;
 const pagesMax = 4;
 
 export function newReading(call: CallId, bolt: BoltId): RunReading {
-  return {
-    call,
-    bolt,
-    status: "failed",
-    page: 0,
-    isCut: false,
-    newest: new Map(),
-    earlier: new Map(),
-  };
+  return { call, bolt, status: "failed", page: 0, isCut: false, newest: new Map(), earlier: new Map() };
 }
 
 /** Returns false if no copy can be reached. */
@@ -49,7 +41,7 @@ function queryOf(status: Status | null, after: RunPosition | null): RunQuery {
 }
 
 /**
- * Takes rows or a page of runs, and asks for what comes next. Returns true exactly if it has asked, so that the query
+ * Takes a page of runs, and asks for what comes next. Returns true exactly if it has asked, so that the query
  * waits for another reply. `reading.status` only moves forward, after at most `pagesMax` pages of runs each:
  *
  *   status       fills       pages left unread       then
@@ -93,8 +85,7 @@ export function takeRuns(room: QueryRoom, reading: RunReading, reply: PeerReply,
 /** Whether further runs of the kind that is being read may add to the answer. */
 function lacksSome(reading: RunReading): boolean {
   const { status, newest } = reading;
-  if (status === null) return [...newest.values()].some((one) => !isTraced(failuresIn(reading, one)));
-  return true;
+  return status !== null || [...newest.values()].some((one) => !isTraced(failuresIn(reading, one)));
 }
 
 function failuresIn({ earlier }: RunReading, { envoy, run }: Pick<PeerRun, "envoy" | "run">): RunFailures {

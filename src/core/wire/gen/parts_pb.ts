@@ -89,7 +89,7 @@ export type Refusal = Message<"vigo.spanner.v1.Refusal"> & {
   row?: Sealed | undefined;
 
   /**
-   * From 0.5.0 on, beside a REMOVE that puts the receiver out: the membership rows that entitle its signer.
+   * Beside a REMOVE that puts the receiver out: the membership rows that entitle its signer.
    *
    * @generated from field: repeated vigo.spanner.v1.Sealed grounds = 7;
    */

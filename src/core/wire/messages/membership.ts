@@ -1,4 +1,5 @@
 /** The messages by which bolts join a spanner, are removed from it, and return after a takeover. */
+import { protocolVersion } from "../../kernel/oldest-peer.ts";
 import { readOrThrow } from "../../kernel/bytes.ts";
 import type { RowId } from "../../kernel/id.ts";
 import type { JoinClaim, JoinProof } from "../../protocol/peer.ts";
@@ -52,16 +53,16 @@ const level: Codec<number | undefined, number> = {
   unpack: (packed) => (packed === 0 ? undefined : packed),
 };
 
-export const join: Codec<Request<"join">, wire.Join> = codec(wire.JoinSchema, {
-  proof: inline(proof),
-  page: uint32,
-  level,
-});
+export const join: Codec<Request<"join">, wire.Join> = codec(
+  wire.JoinSchema,
+  { proof: inline(proof), page: uint32, level },
+  { version: protocolVersion },
+);
 
 export const redeem: Codec<Request<"redeem">, wire.Join> = codec(
   wire.JoinSchema,
   { proof: inline(proof), page: uint32 },
-  { level: 0 },
+  { level: 0, version: 0 },
 );
 
 export const admitted: Codec<Reply<"admitted">, wire.Admitted> = codec(wire.AdmittedSchema, {

@@ -48,9 +48,7 @@ const envoyPosition: Codec<EnvoyPosition, wire.EnvoyPlace> = codec(wire.EnvoyPla
   envoy: envoyId,
 });
 
-/**
- * Encodes the words of a filter so that older bolts still read a single one: it has their field, and several a list.
- */
+/** For 0.6.0, which sends a single word of a filter in a field of its own, and several in a list. */
 function words<Word extends string, Packed extends number>(word: Codec<Word, Packed, number>) {
   const several = list(word, 8);
   return {

@@ -41,7 +41,9 @@ export type MadeJson = Json<typeof madeSchema>;
 
 export const signOutSchema = z.object({
   endedAt: z.array(z.string()).describe("The other bolts that have ended the person's sign-ins, or would."),
-  missing: z.array(z.object({ name: z.string(), isTooOld: z.boolean() })).describe("Those that have not."),
+  missing: z
+    .array(z.object({ name: z.string(), isTooOld: z.boolean().describe("Always false.") }))
+    .describe("Those that have not."),
 });
 export type SignOutJson = Json<typeof signOutSchema>;
 

@@ -1,6 +1,6 @@
 /**
  * Finds who made an invite or an enrollment token, for the field `createdBy` in their lists. Neither stores its maker.
- * The journal of the bolt that made it does, in the entry of the order, even if that bolt runs an earlier release.
+ * The journal of the bolt that made it does, in the entry of the order.
  */
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
 import { answerJson, type AnswerJson } from "../verbs.ts";

@@ -204,8 +204,8 @@ can_have_service || service=no
 enroll() {
   [ -z "$hostname" ] || set -- "$@" --hostname "$hostname"
   [ -z "$authors" ] || set -- "$@" --authors "$authors"
-  if [ -n "$token_file" ]; then "$vigo" enrol --no-next "$@" --token-file "$token_file"
-  else printf '%s' "$token" | "$vigo" enrol --no-next "$@" --token-file -
+  if [ -n "$token_file" ]; then "$vigo" enroll --no-next "$@" --token-file "$token_file"
+  else printf '%s' "$token" | "$vigo" enroll --no-next "$@" --token-file -
   fi
 }
 if [ "$new_key" = no ] && "$vigo" status "$@" -o json | grep -q '"state": "enrolled"'; then
@@ -213,18 +213,12 @@ if [ "$new_key" = no ] && "$vigo" status "$@" -o json | grep -q '"state": "enrol
   if [ -n "$token$token_file$hostname" ]; then
     # The token's file is deleted after its use.
     [ "$token_file" = - ] || [ -e "$token_file" ] || token_file=
-    if "$vigo" enrol --help | grep -q -e --check; then
-      enroll "$@" --check >/dev/null || {
-        code=$?
-        # The name fits, and no bolt has answered. An outage must not fail a line that is run at every boot.
-        [ "$code" = 5 ] || exit "$code"
-        echo "Warning: no bolt has confirmed that this machine is still in the fleet." >&2
-      }
-    else
-      # An older package can only tell its name.
-      "$vigo" status "$@" -o name | grep -qixF -e "\${hostname:-$(hostname -f)}" -e "\${hostname:-$(uname -n)}" ||
-        fail "this disk is enrolled under another name; on a copy add --new-key, else give that name with --hostname" 6
-    fi
+    enroll "$@" --check >/dev/null || {
+      code=$?
+      # The name fits, and no bolt has answered. An outage must not fail a line that is run at every boot.
+      [ "$code" = 5 ] || exit "$code"
+      echo "Warning: no bolt has confirmed that this machine is still in the fleet." >&2
+    }
   fi
   echo "vigo is installed in $prefix; this machine is enrolled already, as $("$vigo" status "$@" -o name)."
   "$vigo" status "$@" | sed -n 's/^copy: */Warning: /p' >&2

@@ -1,6 +1,6 @@
 /**
  * Finds the person who published a version, for the field `by`. A version names only its bolt. The journal of that bolt
- * has the order, also if it runs an earlier release, and other bolts keep its entries when it is gone.
+ * has the order, and other bolts keep its entries when it is gone.
  */
 import { setTimeout } from "node:timers/promises";
 import { journalLimits, type EntryReport } from "../../../core/protocol/journal.ts";

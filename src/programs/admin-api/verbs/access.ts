@@ -91,16 +91,13 @@ export const accessVerbs = {
       dryRun,
     }),
     journal: "first",
-    // access/made-with.ts fills in the lists afterwards. Servers of earlier releases leave the optional ones out.
+    // access/made-with.ts fills in the lists afterwards.
     output: answer("auth-token-revoked", {
       info: accessTokenSchema,
       created: strings.describe("Access tokens that were made with it, also through others, and are still active."),
-      made: z
-        .array(madeSchema)
-        .exactOptional()
-        .describe("All access tokens, invites and enrollment tokens made with it."),
-      admitted: strings.exactOptional().describe("The names of the members that joined by its invites."),
-      gaps: strings.exactOptional().describe("Why `made` may lack something, in sentences."),
+      made: z.array(madeSchema).describe("All access tokens, invites and enrollment tokens made with it."),
+      admitted: strings.describe("The names of the members that joined by its invites."),
+      gaps: strings.describe("Why `made` may lack something, in sentences."),
       groups: z
         .array(z.object({ pattern: z.string(), token: z.string(), next: z.string().describe("Makes a new token.") }))
         .exactOptional()
@@ -115,6 +112,9 @@ export const accessVerbs = {
         ? { info: parts.tokens.revoke(input) }
         : await signOutEverywhere(input, parts, actor)),
       created: [],
+      made: [],
+      admitted: [],
+      gaps: [],
       dryRun: input.dryRun,
     }),
   }),

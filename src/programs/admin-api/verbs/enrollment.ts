@@ -122,11 +122,7 @@ export const enrollmentVerbs = {
       vouchers: z.array(
         voucherSchema.extend({
           used: z.number().nullable(),
-          usesLeft: z
-            .number()
-            .nullable()
-            .exactOptional()
-            .describe("The most machines that it still lets in at one bolt. Left out by a server before 0.6.0."),
+          usesLeft: z.number().nullable().describe("The most machines that it still lets in at one bolt."),
           madeMs: z.number(),
           isRevoked: z.boolean(),
           createdBy,
@@ -259,7 +255,7 @@ export const enrollmentVerbs = {
     }),
     output: answer("banned", {
       name: z.string(),
-      missing: strings.describe("The bolts that have not confirmed the ban, or are too old to enforce it."),
+      missing: strings.describe("The bolts that have not confirmed the ban."),
       dryRun: z.boolean(),
     }),
     request: async (input, { ask }): Promise<Outcome<AdminRequest>> => {

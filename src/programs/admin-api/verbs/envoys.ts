@@ -99,16 +99,13 @@ export const envoyVerbs = {
       status: z.object({ "no-data": z.number(), converged: z.number(), degraded: z.number(), failed: z.number() }),
       drift: z.object({ none: z.number(), changed: z.number(), diverged: z.number() }),
       reachability: z.object({ online: z.number(), offline: z.number() }),
-      policyState: z
-        .object({
-          applied: z.number(),
-          pending: z.number(),
-          "no-policy": z.number(),
-          unknown: z.number(),
-          waiting: z.number().exactOptional(),
-        })
-        .exactOptional()
-        .describe("Older servers leave it out."),
+      policyState: z.object({
+        applied: z.number(),
+        pending: z.number(),
+        "no-policy": z.number(),
+        unknown: z.number(),
+        waiting: z.number().exactOptional(),
+      }),
       by: z
         .object({
           facts: z.array(z.enum(commonFacts)),

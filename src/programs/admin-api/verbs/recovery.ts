@@ -41,7 +41,6 @@ export const removedSchema = answer("removed", {
   waiting: z
     .number()
     .nullable()
-    .exactOptional()
     .describe("The machines that it leaves without a bolt; null if no list of them is held."),
   preview: cutPreviewSchema.exactOptional().describe("What the given cut undoes; only in a dry run."),
   ...writtenRow,

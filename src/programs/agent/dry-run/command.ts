@@ -14,7 +14,6 @@ import { machineOf, placeIn, type RunOptions } from "../run.ts";
 import { fetchPublished } from "./ask-bolt.ts";
 import { lookAt } from "./report.ts";
 import { AuthorsGate } from "../authors/gate.ts";
-import { provenBoltsIn } from "../proven-bolts.ts";
 
 export interface DryRunOptions extends Pick<RunOptions, "state" | "root" | "write" | "openConnections"> {
   /** A number or the beginning of a row; null: the live one. */
@@ -29,12 +28,7 @@ export async function dryRun(options: DryRunOptions): Promise<ExitCode> {
   const place = placeIn(state);
   const machine = machineOf(options, place);
   const tls = envoyTlsOf(state.openKey(createEd25519()));
-  // Any bolt may supply the catalog, whose guards are then run as commands. So if the owner has ever proven its key to
-  // this agent, every bolt has to prove its own; a TLS pin is not enough.
-  const known = provenBoltsIn(state);
-  const isOwnerProven = known.has(place.receipt.message.placement.owner);
-  const proven: typeof known = { has: (bolt) => isOwnerProven || known.has(bolt), add: () => undefined };
-  const connections = options.openConnections({ tls, proven, onPush: () => undefined, onLost: () => undefined });
+  const connections = options.openConnections({ tls, onPush: () => undefined, onLost: () => undefined });
   const given = await fetchPublished((request) => connections.send(request), place, version);
   connections.close();
   const gate = new AuthorsGate(state.folder);

@@ -70,10 +70,10 @@ async function runUntilTrial(
     pausing.abort();
     await running;
   };
-  const begin = (endpoint: BoltEndpoint, { tls, proven }: ConnectionOptions): void => {
+  const begin = (endpoint: BoltEndpoint, { tls }: ConnectionOptions): void => {
     if (underWay.size > 0) return;
     // The upgrade needs its own connections, because those of the agent close when it pauses.
-    const connections = openConnections({ tls, proven, onPush: () => undefined, onLost: () => undefined });
+    const connections = openConnections({ tls, onPush: () => undefined, onLost: () => undefined });
     const send = connections.send.bind(connections);
     const outcome = upgrade({ installation, state, log, endpoint, send, shutdown, pause }).finally(() => {
       connections.close();

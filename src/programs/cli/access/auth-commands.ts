@@ -129,7 +129,9 @@ function addRevoke(group: Command, host: CliHost): void {
       json: {
         info,
         created,
-        ...(made && { made, admitted, gaps }),
+        made,
+        admitted,
+        gaps,
         ...(groups && { groups }),
         ...(signIns && { signIns }),
         ...(namesakes && { namesakes }),
@@ -139,7 +141,7 @@ function addRevoke(group: Command, host: CliHost): void {
     for (const line of [...madeLines(revoked), ...signInLines(revoked)]) session.note(line);
     if ((signIns?.missing ?? []).length > 0 && !dryRun)
       throw new Refused(incomplete(info.name, "The person may still be signed in at some bolts."));
-    const isLeft = made?.some(({ state }) => state === "valid") === true || (gaps ?? []).length > 0;
+    const isLeft = made.some(({ state }) => state === "valid") || gaps.length > 0;
     const left = `${signIns ? "The person is signed out, but something that they made" : "The token is revoked, but something that was made with it"} may still be valid.`;
     if (cascade && isLeft && !dryRun) throw new Refused(incomplete(info.name, left));
   });
@@ -168,10 +170,9 @@ function revokedWords(
 /** The notes on sign-ins that stay. */
 function signInLines({ signIns, namesakes = [] }: Answer<"auth-token-revoke">): string[] {
   return [
-    ...(signIns?.missing ?? []).map(({ name, isTooOld }) =>
-      isTooOld
-        ? `${name} runs a release that cannot end one person's sign-ins. Next: vigocli web end --all, at ${name}`
-        : `${name} did not answer, so sign-ins there may stay. Next: if ${name} is running, repeat this command there`,
+    ...(signIns?.missing ?? []).map(
+      ({ name }) =>
+        `${name} did not answer, so sign-ins there may stay. Next: if ${name} is running, repeat this command there`,
     ),
     ...namesakes.map(
       (name) => `The person ${name} is not affected. To remove them too: vigocli auth token revoke ${name} --cascade`,
@@ -179,15 +180,9 @@ function signInLines({ signIns, namesakes = [] }: Answer<"auth-token-revoke">): 
   ];
 }
 
-/**
- * The notes after a token was revoked: which invites and tokens were made with it, and which of those are still valid.
- */
+/** The notes after a token was revoked: which invites and tokens were made with it, and which of those are still valid. */
 function madeLines(revoked: Answer<"auth-token-revoke">): string[] {
-  const { info, created, made, admitted = [], gaps = [], groups = [], signIns, dryRun } = revoked;
-  if (made === undefined) {
-    const named = created.length === 0 ? [] : [`These were made with it and stay valid: ${created.join(", ")}.`];
-    return [...named, "This server's release does not name the invites and enrollment tokens that were made with it."];
-  }
+  const { info, made, admitted, gaps, groups = [], signIns, dryRun } = revoked;
   const under = (heading: string, lines: readonly string[]): string[] =>
     lines.length === 0 ? [] : [heading, ...lines.map((line) => `  ${line}`)];
   const valid = made.filter(({ state }) => state === "valid");

@@ -55,8 +55,8 @@ export async function publishFolder(
   // An unchanged policy is still released again if the newest version was refused, or if the bolt has lost files of the
   // live one: a new release mends both.
   const isWhole = row?.tree === live.tree && row.lacks === undefined && versions.at(-1)?.refusedFor === null;
-  // It also settles a conflict with other versions. An earlier release tells only of rivals.
-  const isSound = isWhole && !isDisputed && !versions.some(({ isRival }) => isRival === true);
+  // It also settles a conflict with other versions.
+  const isSound = isWhole && !isDisputed;
   if (
     bodyDigest(policy) !== bodyDigest(live.policy) ||
     options.on !== undefined ||

@@ -73,7 +73,7 @@ export async function askByAnyName<Result>(
 
 /** The hostnames of the forgotten machines that had this name or address, the one with the latest run first. */
 async function forgottenWith(session: Session, text: string): Promise<string[]> {
-  // A server that is too old to keep names refuses the question.
+  // A text that can be no name is refused.
   const found = await session
     .ask("runs", { envoy: plainAddress(text), forgotten: "true", limit: runPageMax })
     .catch(refusalIn);
@@ -146,7 +146,7 @@ async function withFact(session: Session, text: string): Promise<string | null> 
     .map((one) => `${one}=${value}`);
   // Some clouds put their domain into the nodename.
   for (const fact of family === 0 ? filters.flatMap((one) => [one, `${one}.*`]) : filters) {
-    // A server that is too old for the fact refuses the filter.
+    // A text that can be no value of the fact is refused.
     const found = await session.ask("envoys", { fact, limit: namedMax + 1 }).catch(refusalIn);
     if ("code" in found || found.envoys.length === 0) continue;
     const hostnames = found.envoys.map(({ hostname }) => hostname);

@@ -76,7 +76,7 @@ async function needsBan(session: Session, text: string): Promise<boolean> {
   return (await session.ask("where", { envoy: text })).where.found === null;
 }
 
-/** The server checks this too, but only after the question, and not before release 0.4.0. */
+/** The server checks this too, but only after the question. */
 async function requireWholeName(session: Session, text: string): Promise<void> {
   const checked = await checkBan(text, {
     patterns: async () => (await session.ask("token-list", {})).vouchers.map(({ pattern }) => pattern),

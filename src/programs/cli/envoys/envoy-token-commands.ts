@@ -283,10 +283,7 @@ function tokenIn(text: string): SignedEnrollmentToken {
   return read.value.token;
 }
 
-/**
- * The server judges by the issuer alone, and one of release 0.1.0 not at all. Only the text of a token names its
- * spanner, and that is not sent.
- */
+/** The server judges by the issuer alone. Only the text of a token names its spanner, and that is not sent. */
 async function requireThisSpanner(session: Session, token: SignedEnrollmentToken): Promise<void> {
   const status = await askStatus(session).catch(refusalIn);
   if ("code" in status || status.genesis === null || status.genesis === token.message.genesis) return;
@@ -326,7 +323,7 @@ function countIn(text: string, command: string): number {
 
 type Made = Answer<"token-create">;
 
-/** Has a token made, and prints it with its use. `typed` is the pattern, for the dry run of an earlier release. */
+/** Has a token made, and prints it with its use. `typed` is the pattern, which the dry run of a new token does not return. */
 async function handOut(
   session: Session,
   options: RenewOptions,

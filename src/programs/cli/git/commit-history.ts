@@ -31,10 +31,8 @@ export function commitHistory(versions: readonly Version[]): CommitHistory {
   const standing: Version[] = [];
   for (const one of served.filter((each) => !isWithdrawn(each))) {
     const before = standing.at(-1);
-    // What a rollback has passed over is withdrawn, so it follows the version that it went back to. A server of 0.3.0
-    // marks only the last 20 versions.
-    const repeats =
-      (one.rollback !== undefined && (before?.version ?? 0) <= one.rollback.to) || one.tree === before?.tree;
+    // What a rollback has passed over is withdrawn, so it follows the version that it went back to.
+    const repeats = one.rollback !== undefined || one.tree === before?.tree;
     standing.push(repeats && before?.commit !== undefined ? { commit: before.commit, ...one } : one);
   }
   const committed = standing.filter(hasCommit);

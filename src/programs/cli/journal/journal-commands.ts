@@ -136,7 +136,7 @@ function addList(command: Command, verb: ListVerb, host: CliHost): void {
     const first = await read({ limit, cursor });
     // An empty list may come from a misspelled --verb or --result, which is then refused.
     if (first.entries.length === 0) requireKnownWords(filter);
-    noteBasis(session, first);
+    for (const note of copyNotes(first)) session.note(note);
     for (const note of first.notes ?? []) session.note(note);
     if (session.options.watch) {
       const showsNewest = cursor === null && (first.entries.length > 0 || first.next === null);
@@ -170,10 +170,6 @@ function showEntries(
 ): void {
   const json = (entries: readonly EntryJson[]): Outputs["events"] => ({ ...page, entries });
   session.show({ rows: page.entries, columns, nameOf: ({ id }) => id, json }, hasHeaders);
-}
-
-function noteBasis(session: Session, page: Answer<"events">): void {
-  for (const note of copyNotes(page)) session.note(note);
 }
 
 /** The time of the newest entry of any kind. The bolts' clocks decide, since this machine's may differ from them. */
@@ -297,7 +293,7 @@ async function exportEntries(
     if (page.next === null) break;
     page = await read({ order: "oldest", cursor: page.next, limit: pageMax });
   }
-  noteBasis(session, page);
+  for (const note of copyNotes(page)) session.note(note);
   // The cursor resumes a bolt that missed a page, so only the last page decides whether the export is complete.
   if (!page.complete) throw whyPartial(page);
 }

@@ -133,8 +133,7 @@ async function compare(session: Session, bolt: BoltId, records: readonly Journal
     do {
       const input = { bolt, order: "oldest", cursor, limit: journalLimits.page } as const;
       const page: Answer<"audit-log"> = await session.ask("audit-log", input);
-      // A server of an earlier release gives no `copies`.
-      const { copies = [], bolts }: Partial<typeof page> & Pick<typeof page, "bolts"> = page;
+      const { copies, bolts } = page;
       found.witness = copies[0]?.kept?.by ?? bolts[0]?.name ?? "";
       found.complete = page.complete;
       for (const { seq, hash } of page.entries) {

@@ -44,7 +44,7 @@ export function whatNewKeyTakes(keptIn: string): string {
   return `The journal, runs, machines and enrollment tokens are retired with the old key. To read the old journal afterwards, run ${read}`;
 }
 
-/** `keepers` is undefined at a server of an earlier release, which hands nothing on. */
+/** After a leave: what has become of this server's tokens and journal. */
 export function noteHandedOn(session: Session, keepers: readonly string[] = []): void {
   session.note("This server's enrollment tokens are cancelled.");
   if (keepers.length > 0) session.note(`Its journal is kept by ${keepers.join(", ")}.`);

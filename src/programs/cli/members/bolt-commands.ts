@@ -409,11 +409,7 @@ function addRemove(group: Command, host: CliHost): void {
 function removalFacts(session: Session, removed: Removed, isByRecoveryKey: boolean): readonly HeadingLine[] {
   const { target, row, by, cut, notAsked, waiting } = removed;
   const rows = cut.map(shortId).join(", ");
-  // A cut is empty only in the dry run of an earlier release, at a bolt that would relay the removal.
-  const valid =
-    cut.length === 0
-      ? "what it has signed so far"
-      : `what it signed up to and including ${cut.length === 1 ? "row" : "rows"} ${rows}`;
+  const valid = `what it signed up to and including ${cut.length === 1 ? "row" : "rows"} ${rows}`;
   const silent: HeadingLine = ["no answer from", notAsked.join(", ")];
   const signer: HeadingLine = ["signed by", isByRecoveryKey ? "the recovery key" : (by ?? "-")];
   return [

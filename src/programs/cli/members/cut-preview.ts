@@ -6,7 +6,7 @@ import { whatCutTakes } from "../journal/what-goes.ts";
 import { type Answer, type Session } from "../session.ts";
 import { loadRecoveryKey } from "./recovery-key.ts";
 
-/** Undefined if the server cannot tell: it runs an earlier release, or lacks a row of the cut. */
+/** Undefined if the server cannot tell, because it lacks a row of the cut. */
 type Preview = Answer<"remove">["preview"];
 
 /** Tables shorten row ids. The server refuses a short one with the same code, but does not say where the rest is. */
@@ -21,7 +21,7 @@ export function requireFullIds(cut: readonly string[]): void {
   });
 }
 
-/** Asks by a dry run, for which the recovery key is never sent. */
+/** Asks by a dry run. */
 export async function askPreview(
   session: Session,
   bolt: string,

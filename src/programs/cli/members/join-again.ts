@@ -16,12 +16,11 @@ import { askStatus } from "./status.ts";
 
 type Member = MemberMarker["others"][number];
 
-/** Refusals after which the next member may still accept. A member of an earlier release answers ALREADY_MEMBER. */
+/** Refusals after which the next member may still accept. */
 const ofOneMember = new Set<RefusalCode>([
   "TOKEN_UNCERTAIN",
   "TOKEN_UNVERIFIABLE",
   "PIN_MISMATCH",
-  "ALREADY_MEMBER",
   "NOT_A_MEMBER",
   "WRONG_SPANNER",
   "STANDBY_AWAITED",
@@ -47,7 +46,7 @@ export async function joinAgain(session: Session, input: Omit<VerbInput<"join">,
     try {
       const code = inviteTo(member, marker, mode === "spanner" ? spannerId : pairId);
       const joined = await session.ask("join", { ...input, code });
-      session.note("Warning: removed machines may come back if no other upgraded member knows of their removal.");
+      session.note("Warning: removed machines may come back if no other member knows of their removal.");
       return joined;
     } catch (caught) {
       if (!ofOneMember.has(refusalIn(caught).code)) throw caught;
@@ -55,8 +54,7 @@ export async function joinAgain(session: Session, input: Omit<VerbInput<"join">,
     }
   }
   const message = `No member gave this server the member list. ${first?.message.replace(/ The invite.*/u, "") ?? ""}`;
-  const another =
-    "start or upgrade another member, or name one with --from https://HOST:PORT. If that fails, restore a backup";
+  const another = "start another member, or name one with --from https://HOST:PORT. If that fails, restore a backup";
   const next = (first?.code === "BUSY" ? first.next : undefined) ?? another;
   throw new Refused({ code: first?.code ?? "NO_ADDRESS", message, next });
 }

@@ -110,7 +110,7 @@ export async function foundSpanner(session: Session, { dryRun, recoveryOut }: In
     throw caught;
   }
   const { genesis, recoveryKey } = founded;
-  const recoverySeed = founded.recoverySeed ?? made?.seed ?? null;
+  const recoverySeed = made?.seed ?? null;
   const isKept = file !== null && recoverySeed !== null && file.write(recoverySeed);
   if (file !== null && !isKept)
     session.note(`The recovery key could not be written to ${file.path}; it is shown instead.`);

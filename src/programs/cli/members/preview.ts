@@ -19,7 +19,7 @@ export class Preview implements Warned {
     this.warnings = warnings;
   }
 
-  /** A server that gives no preview, as those up to 0.4.0 do not, fails no command. */
+  /** A server that gives no preview fails no command. */
   static async of(session: Session, input: VerbInput<"preview"> & { readonly change: ServerChange }): Promise<Preview> {
     const answer = await session.ask("preview", input).catch(refusalIn);
     if ("warnings" in answer) return new Preview(session, answer.warnings);

@@ -65,9 +65,7 @@ interface Removal {
 
 export type Removed = Answer<"remove-signed">;
 
-/**
- * Removes a bolt with the recovery key: the server drafts the REMOVE row, and vigocli checks and signs it.
- */
+/** The server drafts the REMOVE row, and vigocli checks and signs it. The recovery key is never sent. */
 export async function removeByRecoveryKey(session: Session, removal: Removal, key: RecoveryKey): Promise<Removed> {
   const drafted = await session.ask("remove-draft", { ...removal, recoveryKey: key.id });
   if (removal.dryRun && !("payload" in drafted)) return drafted;

@@ -138,7 +138,7 @@ function throwIfUnheard({ missing, dryRun }: Ordered, consequence: string): void
     code: "PAUSE_UNCONFIRMED",
     message: `The order is stored, but ${countText(missing.length, "bolt")} did not confirm it. ${consequence}`,
     value: missing.map(({ name }) => name).join(", "),
-    next: "if a bolt is cut off, repeat the command on that bolt. If a bolt is too old, upgrade it",
+    next: "if a bolt is cut off, repeat the command on that bolt",
   });
 }
 
@@ -164,8 +164,7 @@ async function confirmed(session: Session, holds: readonly PauseJson[]): Promise
 function notHeld(hostname: string, isTooOld: boolean): Refused {
   const why = isTooOld
     ? "the machine's agent is too old to support holds and keeps applying the policy"
-    : "the machine has not confirmed it: a run is still under way, or the machine or its bolt " +
-      "is unreachable or too old";
+    : "the machine has not confirmed it: a run is still under way, or the machine or its bolt " + "is unreachable";
   const next = isTooOld
     ? "stop vigo on the machine"
     : "wait with `vigocli envoys holds --watch`, or run `vigo hold` on the machine";
@@ -197,7 +196,7 @@ async function showList(session: Session, of: "freeze" | "hold"): Promise<void> 
   if (more > 0 && of === "hold") session.note(`${more} more are not listed; vigocli envoys list marks them.`);
 }
 
-/** For a push: says which of these machines it does not reach as usual. A server of an earlier release has none. */
+/** For a push: says which of these machines it does not reach as usual. */
 export async function notePaused(session: Session, envoys: readonly { readonly envoy: string }[]): Promise<void> {
   const listed = session.isTable ? await session.ask("pauses", {}).catch(refusalIn) : null;
   if (listed === null || "code" in listed) return;

@@ -23,7 +23,7 @@ type Counts = (Answer<"envoy-counts"> & Failed) | Refusal | null;
 export async function askApplied(session: Session): Promise<Counts> {
   try {
     const counts = await session.ask("envoy-counts", {});
-    if (counts.policyState === undefined || counts.status.failed === 0) return counts;
+    if (counts.status.failed === 0) return counts;
     const { failed } = (await session.ask("envoy-counts", failedOnLive)).status;
     return failed === 0 ? counts : { ...counts, failed };
   } catch (caught) {
@@ -32,7 +32,7 @@ export async function askApplied(session: Session): Promise<Counts> {
 }
 
 export function appliedJson(counts: Counts): AppliedJson {
-  if (counts === null || "code" in counts || counts.policyState === undefined) return {};
+  if (counts === null || "code" in counts) return {};
   const { policyState, failed, complete, bolts } = counts;
   return { machines: { ...policyState, ...(failed !== undefined && { failed }), complete, bolts } };
 }
@@ -41,7 +41,6 @@ export function appliedLines(counts: Counts): readonly HeadingLine[] {
   if (counts === null) return [];
   if ("code" in counts) return [["fleet", `not known: ${counts.message}`]];
   const { policyState, status, bolts } = counts;
-  if (policyState === undefined) return [["fleet", "not known: this server is too old to tell"]];
   const failing = status.failed + status.degraded;
   const filters = [
     ...(policyState.pending > 0 ? ["--pending"] : []),

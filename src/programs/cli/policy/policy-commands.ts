@@ -125,7 +125,7 @@ async function showStatus(session: Session): Promise<void> {
   if (!complete) throw unanswered(bolts.filter((one) => one.missing !== null).map(({ name }) => name));
 }
 
-/** A refusal does not fail the command: servers of earlier releases know no rollouts. */
+/** A refusal does not fail the command: a server that is out of its spanner still has a history. */
 async function rolloutUnderWay(session: Session): Promise<RolloutJson | undefined> {
   const answer = await session.ask("rollout-status", {}).catch(refusalIn);
   return "rollout" in answer && answer.rollout !== null && isUnderWay(answer.rollout) ? answer.rollout : undefined;
@@ -147,12 +147,7 @@ async function wholeHistory(session: Session, retries = 3): Promise<Outputs["con
     if (refusalIn(caught).code !== "CURSOR_INVALID" || retries === 0) throw caught;
     return wholeHistory(session, retries - 1);
   }
-  if (page.older === 0) return { versions: pages.reverse().flat(), older: 0 };
-  throw new Refused({
-    code: "BOLT_TOO_OLD",
-    message: `This server is too old to list more than the newest ${countText(page.versions.length, "version")}.`,
-    next: "upgrade the server, ask another bolt with --server, or leave out --all",
-  });
+  return { versions: pages.reverse().flat(), older: 0 };
 }
 
 async function showHistory(session: Session, all: boolean): Promise<void> {

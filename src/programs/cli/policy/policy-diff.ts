@@ -5,7 +5,6 @@ import { changeName } from "../../../adapters/wording/publish-text.ts";
 import { sha256Hex } from "../../../core/kernel/digest.ts";
 import { escapeUnsafe } from "../../../core/kernel/text.ts";
 import { fileText, type ChangedText } from "../../../core/policy/changed-texts.ts";
-import { hidePrivateKeys } from "../../../core/policy/private-keys.ts";
 import { resourceLimits } from "../../../core/policy/resource-limits.ts";
 import type { LineDiff } from "../../admin-api/questions/line-diffs.ts";
 import { bytesOfHex } from "../../admin-api/words.ts";
@@ -32,9 +31,8 @@ export async function diffText(changes: readonly ChangedText[], readFile: FileRe
   for (const change of changes) {
     const { what, of } = change;
     const name = changeName(change);
-    // An older server leaves private keys in its texts.
     const shown = async (side: string): Promise<string> =>
-      of === "file" && side !== "" ? contentOf(change, side, readFile) : hidePrivateKeys(side);
+      of === "file" && side !== "" ? contentOf(change, side, readFile) : side;
     // A removed text is only named and not shown: it may be a password that this change moves into a secret.
     const [before, after] = what === "removed" ? ["", ""] : [await shown(change.before), await shown(change.after)];
     const patch = structuredPatch("", "", before, after, "", "", { context: 2, maxEditLength: editsMax });

@@ -169,7 +169,7 @@ async function prepare(session: Session, options: PublishOptions): Promise<Publi
 
 /**
  * Publishes without signatures. Returns "authors", with nothing published, if authors have to sign. It asks about
- * authors only if there may be some, because servers of earlier releases do not know that request.
+ * authors only if there may be some, which saves most publishes a request.
  */
 async function publishUnsigned(
   session: Session,

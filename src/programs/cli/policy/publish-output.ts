@@ -54,7 +54,7 @@ export interface PublishOptions extends MutationOptions {
   readonly aborts?: number;
 }
 
-/** The input for --staged or --now. Without them it is left out, since servers of earlier releases refuse it. */
+/** The input for --staged or --now. */
 export function stagingOf({ staged, now }: PublishOptions): { readonly staging?: "staged" | "now" } {
   return staged === true ? { staging: "staged" } : now === true ? { staging: "now" } : {};
 }

@@ -42,7 +42,7 @@ async function pullHere(session: Session, folder: string, named: string | undefi
   const isLive = tree === live.tree;
   if (isLive && !dryRun) {
     // The bolt is told of the pull, so that it lets this folder be published. Without authors the folder is of use
-    // also where the bolt refuses that, as those of earlier releases do.
+    // also where the bolt refuses that.
     if (live.position?.isOn === true) await session.ask("config-pull", { filled: tree });
     else await session.ask("config-pull", { filled: tree, isRemote: true }).catch(refusalIn);
   }

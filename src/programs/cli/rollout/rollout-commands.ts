@@ -60,7 +60,7 @@ export function addRolloutCommands(root: Command, host: CliHost): void {
     const { status: last } = await waitForRollout(waiting, rollout);
     if (last !== null) return showRollout(session, last);
     // The next rollout has begun already, so the counts of this one are gone.
-    const { version, base, row, comment, commit, bolt, startedMs, waveCount, leftOut } = rollout;
+    const { version, base, row, comment, commit, bolt, startedMs, waveCount, leftOut, checkinMs } = rollout;
     const none = { waves: [], halts: [], heldBy: [], unfitCanaries: [], canaries: [], waitingFor: [], keeping: 0 };
     showRollout(session, {
       version,
@@ -69,6 +69,7 @@ export function addRolloutCommands(root: Command, host: CliHost): void {
       comment,
       ...(commit !== undefined && { commit }),
       bolt,
+      checkinMs,
       startedMs,
       waveCount,
       leftOut,

@@ -9,14 +9,9 @@ const reboot = { checkins: 30, leastMs: 60_000, mostMs: 900_000, leastCheckins: 
 /** After its bake, a machine is heard healthy within so many check-in intervals. */
 const proofCheckins = 4;
 
-/** The check-in interval, which is estimated for a server of 0.2.0: that gives none, but a bake takes at least two. */
-function checkinMsOf(rollout: RolloutJson | null): number {
-  return rollout?.checkinMs ?? Math.min(usualCheckinMs, ...(rollout?.waves ?? []).map(({ bakeMs }) => bakeMs / 2));
-}
-
 /** How long a machine may be away. */
 export function rebootMs(rollout: RolloutJson | null): number {
-  const checkinMs = checkinMsOf(rollout);
+  const checkinMs = rollout?.checkinMs ?? usualCheckinMs;
   const scaled = Math.min(reboot.checkins * checkinMs, reboot.mostMs);
   return Math.max(scaled, reboot.leastMs, reboot.leastCheckins * checkinMs);
 }
@@ -73,7 +68,7 @@ export class StallTimer {
     if (halt.hostnames.some((one) => failed.includes(one))) return false;
     const awayMs = rebootMs(rollout);
     // This ends the wait for a machine that keeps rebooting, or that is back and never gets healthy.
-    const wholeMs = 2 * awayMs + (rollout.waves[halt.wave - 1]?.bakeMs ?? 0) + proofCheckins * checkinMsOf(rollout);
+    const wholeMs = 2 * awayMs + (rollout.waves[halt.wave - 1]?.bakeMs ?? 0) + proofCheckins * rollout.checkinMs;
     return this.#ageMs(`silent ${keyOf(halt)}`) <= awayMs && this.#ageMs(`halt ${keyOf(halt)}`) <= wholeMs;
   }
 

@@ -34,9 +34,8 @@ const versionColumn = countColumn<FailingSince>("FROM POLICY", ({ sinceVersion }
 const resourceColumn: Column<Failure | Failing> = { name: "RESOURCE", of: ({ resource }) => resourceText(resource) };
 const reasonColumn: Column<Failure | Failing> = { name: "REASON", of: ({ detail }) => reasonText(detail) };
 
-/** A server of an earlier release leaves some numbers out. */
-function countColumn<Row>(name: string, of: (row: Row) => number | undefined): Column<Row> {
-  return { name, of: (row) => String(of(row) ?? "-"), sortKey: (row) => of(row) ?? null };
+function countColumn<Row>(name: string, of: (row: Row) => number): Column<Row> {
+  return { name, of: (row) => String(of(row)), sortKey: of };
 }
 
 const failureColumns: readonly Column<Failure>[] = [

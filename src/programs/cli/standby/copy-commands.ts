@@ -74,7 +74,7 @@ async function checkCopy(session: Session): Promise<void> {
 
 /**
  * A comparison makes both servers read their files from the disk. This waits for that, and gives the refusal for what
- * they have found. Servers of earlier releases report nothing.
+ * they have found.
  */
 async function damagedOnDisk(session: Session): Promise<Refusal | null> {
   const { host } = session;

@@ -102,18 +102,6 @@ test.for(cases)("TR-111 SB-41 a %s of %s fills the line, and a break costs few b
   expectEqual(ends);
 });
 
-test.for(["seed", "restore", "commit"] as const)("a %s goes one part at a time beside an earlier release", (kind) => {
-  const { ends, isDone } = transfers[kind]("a large policy");
-  ends.hasSessions = false;
-  ends.requestMs = ends.replyMs = 1;
-  ends.cut().heal();
-  passUntil(ends, () => ends.counts.bytes > 1_000_000);
-  ends.cut().heal();
-  passUntil(ends, isDone);
-  expect(ends.counts.callsMax).toBe(1);
-  expectEqual(ends);
-});
-
 test.for([1, 2, 3, 4, 5, 6])("SB-9 SB-41 seeds under writes stay sound through any faults, seed %i", (seed) => {
   const random = new Random({ seed, counter: 0 });
   const ends = farEnds([...runs(200), ...settings(9, 30_000)], { journalBytes: seed % 3 === 0 ? 9_000 : 1e6 });
@@ -177,9 +165,8 @@ test("SB-6 small commits do not take the bulk connection, and share a sync of a 
   expect(ends.counts.callsMax).toBe(1);
 });
 
-test.for([true, false])("a check finds a difference, and with sessions (%s) it moves only digests", (hasSessions) => {
+test("a check finds a difference, and moves only digests", () => {
   const ends = farEnds(settings(80, 10_000));
-  ends.hasSessions = hasSessions;
   ends.copy?.apply([writes.presenceWrite("stray", 1)]);
   ends.cut().heal().pass(1_000);
   let answer: CopyAnswer | undefined;
@@ -189,7 +176,7 @@ test.for([true, false])("a check finds a difference, and with sessions (%s) it m
   const roundTrips = passUntil(ends, () => answer !== undefined);
   const tables = answer?.type === "peer-checked" ? answer.tables : [];
   expect(tables.filter(({ isEqual }) => !isEqual)).toMatchObject([{ table: "presence" }]);
-  expect([roundTrips < 8, ends.counts.bytes < 10_000]).toEqual([hasSessions, hasSessions]);
+  expect([roundTrips < 8, ends.counts.bytes < 10_000]).toEqual([true, true]);
 });
 
 test("SB-41 a session refuses parts that fit no message, or that would make it hold too much", () => {

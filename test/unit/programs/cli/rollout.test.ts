@@ -75,6 +75,7 @@ function waitFor(...statuses: (RolloutStatus | "away")[]): Promise<Run> {
     canaries: [],
     unwitnessed: [],
     irreversible: { resources: [], count: 0 },
+    hasBudgets: true,
     unchanged: 0,
     leftOut: [],
   };

@@ -128,9 +128,8 @@ export function onRelayedRename(
   room.offers.delete(envoy);
   if (!outcome.ok || outcome.reply.type !== "enrolled") return onRelayedEnrollment(room, outcome, call, owner, ctx);
   const { placement: to, hostname: granted } = outcome.reply.assignment.message;
-  // An older bolt enrolls a key that is new to it, and answers for any other with what it has on record.
-  if (granted !== hostname || comparePlacements(to, last) <= 0 || !canRise(to))
-    return refuse(refusals.cannotRename(nameOf(ctx.world, owner)));
+  // The machine must not be sent to a placement that it would refuse, or could never leave.
+  if (granted !== hostname || comparePlacements(to, last) <= 0 || !canRise(to)) return refuse(refusals.busy);
   const record = room.ledger.get(envoy)?.record;
   const isSame = record !== undefined && record.state.type !== "removed" && isSamePlacement(placementOf(record), last);
   if (!isSame || mustWait(room, envoy)) return refuse(refusals.busy);

@@ -4,7 +4,7 @@
  *
  * The maker of a token revokes it: its PROFILE names the id to every owner until the token would have expired (EN-7).
  * When the maker is away or refuses, the bolt that is asked does so, by the token's text or a keeper's note.
- * Earlier releases know only that way. The revocation also enters the removal log, which no restore takes back.
+ * The revocation also enters the removal log, which no restore takes back.
  * When the PROFILE is full, it enters only the log.
  *
  *   request --who made it?--> the maker --stored--> named in its PROFILE

@@ -206,7 +206,7 @@ function askForSeat(search: SeatSearch, ctx: EnvoysContext): void {
   else ctx.call({ bolt }, { type: "free-seat" }, seatTimeout, { ...search, others });
 }
 
-/** Takes another bolt's answer to the request for a seat. A bolt of 0.3.0 or earlier does not know it, and refuses. */
+/** Takes another bolt's answer to the request for a seat. */
 export function onSeatAsked(room: EnvoysRoom, search: SeatSearch, outcome: CallOutcome, ctx: EnvoysContext): void {
   const { call, newcomer, form } = search;
   const { world } = ctx;

@@ -201,7 +201,7 @@ export function takeNotes(
       ? note
       : { ...note, heir: known?.heir ?? null, spent: known?.spent ?? 0 };
   });
-  // A maker of release 0.3.0 tells only its keepers, and any maker only the bolts that it reaches.
+  // A maker tells only the bolts that it reaches.
   const news = keep(room, others, ctx).filter((note) => note.issuer === from && isSpreadFromHere(note, ctx.world));
   tell(
     news,

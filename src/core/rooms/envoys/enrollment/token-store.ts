@@ -25,7 +25,7 @@ type SavedEnrollmentToken = {
   readonly madeMs: number;
   readonly expiresMs: number;
   readonly isRevoked: boolean;
-  /** Release 0.4.0 passes over this, and drops it when it stores the list. */
+  /** A list that 0.4.0 or earlier has stored lacks this. */
   readonly bolts?: readonly string[] | undefined;
 };
 

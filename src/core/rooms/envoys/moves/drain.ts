@@ -160,7 +160,7 @@ export function drainReport(room: EnvoysRoom, drain: Drain | null, plan: MoveRep
   };
 }
 
-/** Served envoys, and expected ones unless their target is too old to take them. */
+/** Served envoys, and the expected ones that can be moved or await their confirmation. */
 function leftToDrain(room: EnvoysRoom, world: World): number {
   const isLeft = (envoy: EnvoyId): boolean => {
     const record = room.ledger.get(envoy)?.record;

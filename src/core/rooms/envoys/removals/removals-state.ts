@@ -112,7 +112,6 @@ export interface RemovalContinuations {
     /** The pages of one reply are on disk, and `next` is where its bucket goes on. */
     | { readonly type: "fetched-pages"; readonly bucket: number; readonly next: string };
   readonly call:
-    /** `isFirst`: the call brings the first page of the offer, and not a later one or an order. */
     | { readonly type: "removal-offer"; readonly offer: number; readonly bolt: BoltId }
     | { readonly type: "removal-digests" }
     | { readonly type: "removal-pages"; readonly bucket: number; readonly after: string };
