@@ -275,12 +275,6 @@ test("leftovers of editors, and links to nothing, are no sources", async () => {
   expect(await start()).toMatchObject({ code: 0, err: "" });
 });
 
-test("leftovers of release 0.2.0 do not tell its compiler that removed files are built", async () => {
-  put(".build/core.tsbuildinfo", "");
-  expect((await start(".ci/ready.mjs scripts")).code).toBe(0);
-  expect(existsSync(join(folder, ".build/core.tsbuildinfo"))).toBe(false);
-});
-
 test("sources whose types do not fit are run, and fail every check of the types", async () => {
   await startedBefore();
   put("src/programs/server/main.ts", 'const n: number = "x";\nconsole.log(n);\n');

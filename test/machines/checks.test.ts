@@ -23,7 +23,7 @@ async function restart(one: TrialServer): Promise<void> {
   one.start([], programs.vigosrv);
 }
 
-test("promtool finds no fault with the metrics, which keep the old name of one", async () => {
+test("promtool finds no fault with the metrics", async () => {
   const input = await server("east").client().get("/metrics");
   const { status, stderr } = spawnSync("promtool", ["check", "metrics"], { input, encoding: "utf8" });
   expect({ status, stderr }).toEqual({ status: 0, stderr: "" });

@@ -103,7 +103,7 @@ export function boltReport(changes: Partial<BoltReport> = {}): BoltReport {
     heardBy: "multicast",
     linkUp: true,
     skewMs: 4,
-    version: "0.1.0",
+    version: "0.7.0",
     addresses: { grpc: ["west-1.example.com:1530"], api: ["https://west-1.example.com:8443"] },
     digest: "0123456789abcdef0123456789abcdef",
     incarnation: 1,

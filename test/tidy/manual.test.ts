@@ -9,18 +9,15 @@ const pages = [readme, ...loadSources(["docs", "sim", "test/rules"], [".md"])];
 const textOf = (path: string): string => pages.find((page) => page.path === path)?.text ?? "";
 const withoutBlocks = (text: string): string => text.replaceAll(/^```.*?^```/gmsu, "");
 
-/** Released programs and the files that they install name these pages. The pointers only lead to another page. */
-const pointers = [
-  "OPERATING",
-  "RULES",
-  "SCENARIOS",
-  "operating/monitoring",
+/** The programs of the last release, and the files that they install, name these pages. */
+const printed = [
+  "README",
+  "contributing/rules",
+  "operating/backup",
+  "operating/server",
   "reference/alerts",
-  "testbed/scenarios",
+  "simulator/scenarios",
 ].map((name) => `docs/${name}.md`);
-const printed = ["README", "contributing/rules", "operating/backup", "operating/server", "simulator/scenarios"].map(
-  (name) => `docs/${name}.md`,
-);
 
 function linksOf({ path, text }: Source): { file: string; anchor: string | undefined }[] {
   const prose = withoutBlocks(text).replaceAll(/`[^`\n]*`/gu, "");
@@ -50,7 +47,7 @@ test("TI-25 every link leads to a file, and to a heading in it", () => {
 });
 
 test("TI-25 every path that a release prints still has a page", () => {
-  expect([...printed, ...pointers].filter((path) => textOf(path) === "")).toEqual([]);
+  expect(printed.filter((path) => textOf(path) === "")).toEqual([]);
 });
 
 test("TI-25 the pages of the npm package link only to files of that package", () => {
@@ -68,7 +65,7 @@ test("TI-25 the index links every page of the manual", () => {
   const index = "docs/README.md";
   const linked = new Set([
     index,
-    ...pointers,
+    "docs/reference/alerts.md",
     ...linksOf({ path: index, text: textOf(index) }).map(({ file }) => file),
   ]);
   const manual = pages.map(({ path }) => path).filter((path) => /^docs\/(?:[^/]+\/)?[^/]+$/u.test(path));

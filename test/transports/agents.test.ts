@@ -17,7 +17,7 @@ import { eventLoop } from "../../transports/grpc/agents.ts";
 import { WorkQueue } from "../../src/core/driver/work-queue.ts";
 import { AgentPort, TestAgent, checkIn, enrollment, same, type ReceivedRequest } from "../support/agent-port.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
-import { newTls, signatures } from "../support/peer-ends.ts";
+import { newSigner, newTls, signatures } from "../support/peer-ends.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import { freePort } from "../../src/programs/trial/trial.ts";
 
@@ -75,12 +75,10 @@ test("TR-19 no session is resumed", async () => {
   again.destroy();
 });
 
-test("TR-20 T30 of a bolt with another TLS key than the pinned one nothing is asked", async () => {
+test("TR-20 T30 of a server that is not the bolt nothing is asked", async () => {
   const port = await AgentPort.open();
-  const wrong = await port.line(new TestAgent(4), { endpoint: { ...port.endpoint, tlsPin: "ab".repeat(32) } });
+  const wrong = await port.line(new TestAgent(4), { endpoint: { ...port.endpoint, bolt: newSigner().id } });
   expect(wrong).toMatchObject({ ok: false, why: "wrong-identity" });
-  const unpinned = await port.line(new TestAgent(4), { endpoint: { ...port.endpoint, tlsPin: "" } });
-  expect(unpinned).toMatchObject({ ok: false, why: "wrong-identity" });
   const nobody = await port.line(new TestAgent(4), { endpoint: { ...port.endpoint, addresses: ["127.0.0.1:1"] } });
   expect(nobody).toMatchObject({ ok: false, why: "unreachable" });
   const { addresses } = port.endpoint;

@@ -122,7 +122,18 @@ test("TR-1 T27 a hello of a version that is not spoken any more is refused and n
   east.keep([]);
   const raw = await dialRaw(east.port);
   raw.send({ case: "hello", value: { ...makeHello(newSigner().id, genesis, spannerId, drawProcess()), version: 0 } });
-  expect((await raw.wait("refused")).value.code).toBe("VERSION_UNSUPPORTED");
+  expect((await raw.wait("refused")).value.code).toBe("BOLT_TOO_OLD");
+});
+
+test("RL-4 a bolt before 0.5.0, whose proof offers no bulk connection, is refused with the way out", async () => {
+  const east = await PeerEnd.open();
+  east.keep([]);
+  const raw = await dialRaw(east.port);
+  const theirs = await raw.handshake(newSigner(), { hello: { version: 1 }, hasBulk: false });
+  expect(theirs.version).toBe(2);
+  const { code, message } = (await raw.wait("refused")).value;
+  expect([code, message]).toEqual(["BOLT_TOO_OLD", expect.stringMatching(/through 0\.6\.0, or .* all bolts at once/u)]);
+  expect(east.peers.stats().open).toBe(0);
 });
 
 test("TR-2 a server with a foreign certificate gets no byte inside TLS", async () => {

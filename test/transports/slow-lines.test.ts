@@ -91,17 +91,6 @@ test("TR-7 when the bulk connection is lost, its transfers end with the stream, 
   expect(await ask(east, west, "60000")).toBe(60_000);
 });
 
-test("a peer without bulk connections gets the replies to its transfers on the stream", async () => {
-  const east = await PeerEnd.open({ answer });
-  const self = newSigner();
-  east.keep([{ bolt: self.id, grpc: [], tlsPin: null, caCertificate: new Uint8Array(0) }]);
-  const raw = await dialRaw(east.port);
-  await raw.handshake(self);
-  expect((await raw.wait("proof")).value.bulkTicket).toHaveLength(0);
-  east.peers.call(self.id, new Uint8Array(60_000), ofMs(1_000), () => undefined, true);
-  await raw.received.first((one) => one.case === "carried" && one.value.frame.length === 60_000, "the request");
-});
-
 test("TR-1 a bulk connection needs the ticket of a stream, and a server with the pinned key", async () => {
   const { east, west } = await across();
   const route = {

@@ -357,7 +357,6 @@ export class JournalJudge {
       const isOnlyRestored = state === "broken" && this.#tamperings(server).length === 0;
       if (isOnlyRestored && isCalm && this.#arePast(evidence, request.sinceMs, reading))
         fail(`does not pass over the restore of ${name}, which is before its time`);
-      if (state === "none") fail(`says that ${name} keeps no journal`);
       if (state !== "intact") continue;
       if (isCopy(bolt)) {
         const isOwn = recordsOn(server).some(({ hash }) => hash === head?.hash);

@@ -229,8 +229,8 @@ export interface EntryReport extends JournalEntry {
 export interface JournalVerdict {
   readonly bolt: BoltId;
   readonly name: string;
-  /** `none` means that its release keeps no journal, and `missing` that it stopped answering, for the reason `why`. */
-  readonly state: "intact" | "broken" | "none" | "missing";
+  /** `missing` means that it stopped answering, for the reason `why`. */
+  readonly state: "intact" | "broken" | "missing";
   readonly why: string | null;
   /** The number of entries that were read. */
   readonly entries: number;

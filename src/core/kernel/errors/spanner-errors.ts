@@ -75,7 +75,7 @@ export const membershipErrors = {
   REMOVE_NEEDS_ELDER: [
     "forbidden",
     "Only a bolt that was admitted earlier can remove this one, and none exists or is reachable.",
-    "the same command with --recovery-key-file FILE --sign-here",
+    "the same command with --recovery-key-file FILE",
   ],
   REMOVE_SELF: ["misused", "A bolt cannot remove itself.", "vigocli spanner leave"],
   REMOVE_UNCERTAIN: ["uncertain", "The bolt that was to do the removal did not answer.", "vigocli spanner status"],

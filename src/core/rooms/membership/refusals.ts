@@ -232,7 +232,7 @@ export function removeNeedsElder(target: BoltId, name: string, hasElders = true)
       ? `Only a bolt older than ${name} can remove it, and none is reachable.`
       : `No member is older than ${name}, so only the recovery key can remove it.`,
     value: target,
-    next: "run the same command with --recovery-key-file FILE --sign-here",
+    next: "run the same command with --recovery-key-file FILE",
   };
 }
 

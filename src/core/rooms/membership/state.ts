@@ -20,7 +20,7 @@ import type { Bundle, LiveSettings } from "../../protocol/membership.ts";
 import type { JoinProof, PeerReply } from "../../protocol/peer.ts";
 import type { Phase, Silence } from "../../protocol/status.ts";
 import type { RolloutRow, Stage } from "../../roster/rollout-rows.ts";
-import type { AnnounceRollback, Preface, Restatement, SignedRow } from "../../roster/row.ts";
+import type { AnnounceRollback, Preface, SignedRow } from "../../roster/row.ts";
 import type { SignedProfile } from "../../roster/profile.ts";
 import type { CallId, RoomContext, World } from "../context.ts";
 import type { RecoveryReplacement } from "../../protocol/recovery.ts";
@@ -109,7 +109,7 @@ export type LogOrder =
       /** The new policy gets a version number above this one. */
       readonly above: number;
       /** The rows that say more about the POLICY row. They stand before it, and share its transaction. */
-      readonly announced: readonly (Stage | AnnounceRollback | Preface | Restatement)[];
+      readonly announced: readonly (Stage | AnnounceRollback | Preface)[];
     }
   | { readonly type: "act"; readonly call: CallId | null; readonly body: RolloutRow }
   | { readonly type: "pause"; readonly call: CallId | null; readonly body: PauseRow }

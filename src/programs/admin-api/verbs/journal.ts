@@ -56,7 +56,7 @@ const verdictSchema = z
   .object({
     bolt: z.string(),
     name: z.string(),
-    state: z.enum(["intact", "broken", "none", "missing"]),
+    state: z.enum(["intact", "broken", "missing"]),
     why: z.string().nullable(),
     entries: z.number(),
     head: z.object({ seq: z.number(), hash: z.string() }).nullable(),

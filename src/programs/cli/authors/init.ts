@@ -57,7 +57,7 @@ export async function init(session: Session, options: InitOptions): Promise<void
       after: live.tree,
       dryRun,
     };
-    return session.ask("authors-init", input).catch(explainOldBolts);
+    return session.ask("authors-init", input);
   };
   // The dry run uses a made-up spare key, so that no key file is written before the user has confirmed.
   const madeUpKey = `ssh-ed25519 ${Buffer.from(sshFields("ssh-ed25519", newSalt())).toString("base64")}`;
@@ -149,12 +149,6 @@ function makeSpare(session: Session, path: string): string {
     : "It has no passphrase; ssh-keygen -p sets one.";
   session.note(`Put ${path} where you keep the recovery key. ${passphrase}`);
   return makeKey(session.host, path);
-}
-
-function explainOldBolts(caught: unknown): never {
-  const refusal = refusalIn(caught);
-  if (refusal.code !== "BOLTS_BEHIND") throw caught;
-  throw new Refused({ ...refusal, message: "Bolts are too old to carry signed policies.", next: "upgrade them first" });
 }
 
 /**

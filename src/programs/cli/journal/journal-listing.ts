@@ -93,7 +93,6 @@ const faultTexts: Readonly<Record<VerdictJson["breaks"][number]["fault"], (seq: 
 };
 
 function remarkOf({ state, why, breaks, witnesses, entries }: VerdictJson): string {
-  if (state === "none") return "its release keeps no journal";
   if (state === "missing") return `no answer: ${why ?? ""}`;
   if (state === "intact") return witnesses.length === 0 && entries > 0 ? "not witnessed by another bolt" : "";
   const texts = breaks.map(({ fault, seq, wallMs, witness }) => {

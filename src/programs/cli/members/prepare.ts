@@ -314,7 +314,7 @@ function requireNoConflict(conflicts: readonly Refusal[], { patterns, takeRest }
 
 /**
  * What to do about an overlap. `then` says how to go on after patterns of this server have changed. The refusal of a join
- * may come from a bolt of any release, and has the other bolt's pattern only in its sentence.
+ * has the other bolt's pattern only in its sentence.
  */
 export function overlapAdvice({ message }: Refusal, then: string): string {
   if (!message.includes('and pattern "*" of '))

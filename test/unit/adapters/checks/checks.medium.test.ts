@@ -139,25 +139,6 @@ test("twin rows, which stay for ever, are not given as two processes that run no
   expect(titleOf({ alarms }, "fenced")).toBe("west-1 is fenced");
 });
 
-test("freeze and hold name the bolts whose release ignores them", () => {
-  const steps = [
-    'at: 50s, do: freeze, on: b1, pattern: "web1*"',
-    "at: 50s, do: hold, on: b1, envoy: web2.b1.example.com",
-  ];
-  const status =
-    play("count: 2", "b2", ...steps)
-      .run.bolt("b1")
-      .status() ?? expect.unreachable();
-  const beside = (version: string): string[] =>
-    pauseFindings({ ...status, bolts: [boltReport({ version })] }).map(({ title, says }) => `${title}: ${says}`);
-  for (const version of ["0.1.0", "0.1.0+20261226061655.gab8d57b0"])
-    expect(beside(version)).toEqual([
-      expect.stringMatching(/^Not every bolt enforces freezes: .*; ignored by west-1 \(release 0\.1\.0\)/u),
-      expect.stringMatching(/^Not every bolt enforces holds: .*; ignored by west-1 \(release 0\.1\.0\)/u),
-    ]);
-  expect(beside("0.2.0+20261227120000.g3e3ae24e").join()).not.toContain("ignored");
-});
-
 test("policy.accept may keep the old key of a bolt whose new key it has", () => {
   const { run } = play(
     "count: 2, also: [b3]",

@@ -18,7 +18,7 @@ test("PO-103 a new stamp is saved also when the catalog stays, and the same one 
   expect(new Work({ work: work.saved(), unfinished: 0, isOnce: false }, 0).stamp()).toBe("02");
 });
 
-test("an older bolt sends no stamp: the agent keeps its own until that bolt gives it another catalog", () => {
+test("without a stamp in the reply, the agent keeps its own until it is given another catalog", () => {
   const work = stamped();
   work.onServed(same);
   expect(work.stamp()).toBe("01");

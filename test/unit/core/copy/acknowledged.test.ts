@@ -131,22 +131,6 @@ function publishingAll(bolt: HarnessBolt, files: readonly TestFile[], text = "")
   return { type: "config-publish", policy, comment: "", dryRun: false };
 }
 
-/** Has the standby refuse `check-files`, as the releases before 0.5.0 do. */
-function makeStandbyOld({ harness, primary, standby }: HarnessPair): void {
-  const tooOld = { type: "refused", refusal: { code: "REQUEST_INVALID", message: "" }, row: null } as const;
-  harness.responders.set(standby.id, ({ request, end }) => {
-    const answer = (reply: PeerReply): void =>
-      void harness.pending.push({
-        type: "copy",
-        bolt: standby,
-        at: harness.soon(),
-        perform: () => end({ ok: true, reply }),
-      });
-    if (request.type === "check-files") answer(tooOld);
-    else standby.serve({ type: "bolt", bolt: primary.id }, request, answer);
-  });
-}
-
 /** The answer to an order, and the simulated seconds until it. */
 function timed(
   { harness, primary }: HarnessPair,
@@ -164,26 +148,21 @@ function timed(
 
 const smallFiles = (count: number): TestFile[] => Array.from({ length: count }, (_, at) => testFile(`${at}`, 2_000));
 
-test.each([
-  ["this release", 1_500, 6],
-  ["0.4.0", 150, 25],
-])("SB-39 a standby of %s checks %i unchanged files within %i round trips", (release, count, roundTrips) => {
+test("SB-39 a standby checks 1,500 unchanged files within 6 round trips", () => {
   const pair = new HarnessPair();
-  const files = smallFiles(count);
+  const files = smallFiles(1_500);
   timed(pair, publishingAll(pair.primary, files));
-  if (release === "0.4.0") makeStandbyOld(pair);
   pair.harness.wayUs = 100_000;
   const [answer, seconds] = timed(pair, publishingAll(pair.primary, files, "changed"));
   expect(answer).toMatchObject({ type: "published", version: 2 });
   // This includes the work of both disks, where each operation takes half a round trip.
-  expect(Math.round(seconds / 0.2)).toBeLessThanOrEqual(roundTrips);
+  expect(Math.round(seconds / 0.2)).toBeLessThanOrEqual(6);
 });
 
-test.each(["this release", "0.4.0"])("SB-39 a standby of %s fetches what its disk has lost first", (release) => {
+test("SB-39 a standby fetches what its disk has lost first", () => {
   const pair = new HarnessPair();
   const files = smallFiles(60);
   timed(pair, publishingAll(pair.primary, files));
-  if (release === "0.4.0") makeStandbyOld(pair);
   const { held } = pair.standby.disk.files;
   for (const { source } of files.slice(0, 40)) held.delete(source.digest);
   expect(pair.order(publishingAll(pair.primary, files, "changed"))).toBe("published");

@@ -57,16 +57,6 @@ test("drain shows its plan: envoys by target and why; a dry run says what it wou
   expect(json.asked[0]?.input).toMatchObject({ to: "east-1", rate: 50 });
 });
 
-test.each([
-  ["0.1.0+20261201000000.gab8d57b0", true],
-  ["0.2.0+20261227000000.gacaf4efb", false],
-])("a drain into a bolt of %s warns that runs stay behind: %s", async (version, warns) => {
-  const bolts = [boltReport({ id: east, name: "east-1", version }), boltReport()];
-  const answers: Answers = (verb) => (verb === "status" ? statusAnswer({ bolts }) : told());
-  const { err } = await runAt("spanner bolt drain west-1 --dry-run", answers);
-  expect(err.includes("Runs do not move")).toBe(warns);
-});
-
 test("--wait ends with 0 once all envoys have arrived, and shows only the end", async () => {
   const { code, out, err } = await runAt("spanner bolt drain west-1 --wait", looks({}, { left: 1 }, drained), on);
   expect(code).toBe(0);

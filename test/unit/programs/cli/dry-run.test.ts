@@ -73,7 +73,16 @@ const answers: Answers = (verb, input) => {
     case "leave":
       return json({ type: "left", row: null, dryRun: true });
     case "remove":
-      return json({ type: "removed", target: west, row: null, by: east, cut: [genesis], notAsked: [], dryRun: true });
+      return json({
+        type: "removed",
+        target: west,
+        row: null,
+        by: east,
+        cut: [genesis],
+        notAsked: [],
+        waiting: 0,
+        dryRun: true,
+      });
     case "repoint":
       return json({ type: "repointed", bolt: west, address: "w:1530", dryRun: true });
     case "invite":

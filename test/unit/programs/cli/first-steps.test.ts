@@ -35,11 +35,11 @@ test("a new token counts the bolt that takes the rest, unless a pattern has all 
   expect(await said("web*.example.com")).not.toContain("no bolt's");
 });
 
-test("a token at its count is listed as used, and the filters of earlier releases still find it", async () => {
+test("a token at its count is listed as used, and its uses as perhaps more while a bolt is missing", async () => {
   const terms = { id: "ab".repeat(32), pattern: "a.test", count: 1, madeMs: 0, expiresMs: 1, isRevoked: false };
   const tokens = [{ ...terms, issuer: east, issuerName: "east", used: 1, usesLeft: 0 }];
   const list = json({ type: "token-list", tokens, more: false, missing: ["west"], copies: [] });
-  const { out } = await runAt("envoys token list --filter state=open --filter used=1", () => list);
+  const { out } = await runAt("envoys token list --filter state=used", () => list);
   expect(out).toMatch(/ used +a.test +1 +1\+ /u);
 });
 

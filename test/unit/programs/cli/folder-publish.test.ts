@@ -113,7 +113,7 @@ test("the groups show no variable that only the program has made", () => {
 });
 
 /** Sends 64 files of 60 KB to a server of this version. Returns the time of each batch on a line of this rate. */
-async function uploadTimesMs(version: string, bytesPerS: number): Promise<number[]> {
+async function uploadTimesMs(bytesPerS: number): Promise<number[]> {
   const names = Array.from({ length: 64 }, (_, at) => `f${at}`);
   const { policy } = readOwnStacks(
     folderWith({
@@ -130,9 +130,8 @@ async function uploadTimesMs(version: string, bytesPerS: number): Promise<number
   };
   const parts = { allowsRemotePublish: () => true, policyFiles: { upload } };
   let open = 0;
-  const ask = async (verb: string, input: { bytes: string; isBase64?: boolean }): Promise<unknown> => {
-    if (verb === "status") return { status: { version } };
-    expect(input.isBase64).toBe(version === "0.4.0" ? undefined : true);
+  const ask = async (_: string, input: { bytes: string; isBase64?: boolean }): Promise<unknown> => {
+    expect(input.isBase64).toBe(true);
     timesMs.push((open++ === 0 ? 0 : (timesMs.pop() ?? 0)) + (1_000 * input.bytes.length) / bytesPerS);
     await (verbs["config-upload"].answer as (...all: unknown[]) => Promise<unknown>)(input, parts);
     await nextTurn();
@@ -148,8 +147,8 @@ async function uploadTimesMs(version: string, bytesPerS: number): Promise<number
   return timesMs;
 }
 
-test.each(["0.4.0", "0.5.0"])("TR-111 files go to %s side by side only as far as the line allows", async (version) => {
-  // A server before 0.5.0 gives each request 35 s, and a later one wants a least rate of each.
-  expect(Math.max(...(await uploadTimesMs(version, 8_000)))).toBeLessThan(35_000);
-  expect(await uploadTimesMs(version, 1_000_000)).toHaveLength(5);
+test("TR-111 files go side by side only as far as the line allows", async () => {
+  // A server wants a least rate of each request.
+  expect(Math.max(...(await uploadTimesMs(8_000)))).toBeLessThan(35_000);
+  expect(await uploadTimesMs(1_000_000)).toHaveLength(5);
 });

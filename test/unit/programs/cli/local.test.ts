@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSy
 import { join } from "node:path";
 import completion from "@bomb.sh/tab";
 import { expect, onTestFinished, test } from "vitest";
+import { runChecks } from "../../../../src/adapters/checks/checks.ts";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
 import type { AdminAnswer } from "../../../../src/core/protocol/admin.ts";
 import type { CliHost } from "../../../../src/programs/cli/host.ts";
@@ -14,7 +15,7 @@ import { gatherFingerprint } from "../../../../src/adapters/license/fingerprint.
 import { pinOf } from "../../../../src/adapters/crypto/pin.ts";
 import { lockDataDir, lockStopped } from "../../../../src/adapters/os/lockfile.ts";
 import { scriptArguments } from "../../../support/joined-code.ts";
-import { boltReport, east, json, run, statusAnswer, type Answers } from "../../../support/cli-world.ts";
+import { boltReport, east, json, run, statusAnswer, statusReport, type Answers } from "../../../support/cli-world.ts";
 import { authorityKey, signedFile } from "../../../support/licenses.ts";
 import { commandsOf } from "../../../support/command-tree.ts";
 import { localToken, serverFolder } from "../../../support/server-folder.ts";
@@ -261,26 +262,14 @@ test("license update signals nobody if the server has stopped while its question
 
 type Versions = Extract<AdminAnswer, { type: "policy-history" }>["versions"];
 
-/** A server that is asked for its status and for the history of the policy. */
+/** A server that sends its findings with its status. */
 function doctored(status: Parameters<typeof statusAnswer>[0] = {}, versions: Versions = [], nowMs = clockMs): Answers {
-  const history = json({ type: "policy-history", versions, older: 0 });
-  const license = json({ type: "licence", licence: { ...freeTier, nowMs, clockMs } });
-  return (verb) => (verb === "config-history" ? history : verb === "licence" ? license : statusAnswer(status));
+  const report = statusReport(status);
+  const findings = runChecks(report, { versions, time: { nowMs, clockMs } });
+  return () => ({ answer: "status", status: { ...report, findings } });
 }
 
 const clockMs = Date.UTC(2026, 5, 1);
-const freeTier = {
-  mode: "local" as const,
-  stage: "within" as const,
-  id: null,
-  nodes: 100,
-  expiresMs: null,
-  counted: 0,
-  expected: 0,
-  bolts: [],
-  why: "0 of 100 nodes are counted.",
-  blockedAtMs: null,
-};
 
 test("doctor says when the server judges by a later time than its clock's, and what to do", async () => {
   const { folder } = await serverFolder();

@@ -148,7 +148,7 @@ async function runningMember(options: string) {
   return { ...prepared, beside };
 }
 
-test("--take-rest replaces the pattern *, and giving the rest up leaves a file that 0.4.0 reads", async () => {
+test("--take-rest replaces the pattern *, and giving the rest up takes the key out of the file", async () => {
   const { cli, yaml, beside } = await runningMember("--patterns *,db*");
   expect((await cli(`${prepare} --take-rest`, beside())).out).toMatch(/patterns: +db\*, \(the rest\)/u);
   expect(parse(yaml())).toMatchObject({ spanner: { patterns: ["db*"], take_rest: true } });
@@ -199,14 +199,13 @@ test("GR-10 doctor warns of the file as it is now, and says whether a reload wou
   expect(await warning()).toMatch(/warning[^]*server.yaml has mq\*[^]*to claim what server.yaml has/u);
 });
 
-test.each([
-  [{ takesRest: true }, /^PATTERN_OVERLAP: Only one bolt can take the rest, and west has it/u],
-  [{ version: "0.4.0+20270102200338" }, /^BOLT_TOO_OLD: .* an earlier one runs on west/u],
-])("the rest is refused beside a bolt with %o", async (other, refusal) => {
+test("the rest is refused beside a bolt that has it", async () => {
   const { cli, yaml, beside } = await runningMember("--patterns *");
   const before = yaml();
-  const west = { id: "b".repeat(64) as typeof east, name: "west", patterns: [], ...other };
-  expect((await cli(`${prepare} --take-rest`, beside(west))).err).toMatch(refusal);
+  const west = { id: "b".repeat(64) as typeof east, name: "west", patterns: [], takesRest: true };
+  expect((await cli(`${prepare} --take-rest`, beside(west))).err).toMatch(
+    /^PATTERN_OVERLAP: Only one bolt can take the rest, and west has it/u,
+  );
   expect(yaml()).toEqual(before);
 });
 

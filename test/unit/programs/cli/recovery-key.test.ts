@@ -16,13 +16,21 @@ const cut = [script.join("a", "b").message.id];
 const draftOf = ({ bytes }: SignedRow): AdminAnswer => ({ type: "removal-draft", payload: bytes, notAsked: [] });
 const unknown: AdminAnswer = { type: "refused", refusal: { code: "NOT_FOUND", message: "No route." }, row: null };
 
-async function remove(draft: AdminAnswer, options: string, canConfirm = false) {
+async function remove(draft: AdminAnswer, options: string) {
   const file = join(tempFolder(), "recovery.key");
   writeFileSync(file, `${seed}\n`, { mode: 0o600 });
-  const removed = json({ type: "removed", target: keyOf("b"), row: null, by: null, cut, notAsked: [], dryRun: false });
+  const removed = json({
+    type: "removed",
+    target: keyOf("b"),
+    row: null,
+    by: null,
+    cut,
+    notAsked: [],
+    waiting: 0,
+    dryRun: false,
+  });
   const line = `spanner bolt remove ${keyOf("b")} --cut ${cut.join()} --recovery-key-file ${file} ${options}`.trim();
-  const declining = { canConfirm, confirm: () => Promise.resolve(false) };
-  const { err, asked } = await runAt(line, (verb) => (verb === "remove-draft" ? json(draft) : removed), declining);
+  const { err, asked } = await runAt(line, (verb) => (verb === "remove-draft" ? json(draft) : removed));
   return { err, requests: asked.length, isSent: JSON.stringify(asked).includes(seed) };
 }
 
@@ -43,17 +51,11 @@ test("KE-11 a dry run signs nothing, even when the server answers it with a draf
   expect(sent).toEqual({ requests: 1, isSent: false });
 });
 
-test.each([
-  ["--yes", true, "BOLT_TOO_OLD", false],
-  ["--dry-run", false, "BOLT_TOO_OLD", false],
-  ["--yes --send-key", false, "is removed", true],
-  ["--dry-run --send-key", false, "has to be sent", true],
-  ["--dry-run", true, "CONFIRMATION_NEEDED", false],
-  ["", true, "CONFIRMATION_NEEDED", false],
-  ["--send-key", false, "CONFIRMATION_NEEDED", false],
-  ["--yes --sign-here", false, "BOLT_TOO_OLD", false],
-])("KE-101 at an older server, with '%s'; a terminal says no: %s", async (options, canConfirm, says, isSent) => {
-  const outcome = await remove(unknown, options, canConfirm);
-  expect(outcome.err).toContain(says);
-  expect(outcome.isSent).toBe(isSent);
-});
+test.each(["--yes", "--dry-run", "--yes --sign-here"])(
+  "KE-101 a server that poses as an old one gets no key with %s",
+  async (options) => {
+    const outcome = await remove(unknown, options);
+    expect(outcome.err).toMatch(/NOT_FOUND.*upgrade the server/su);
+    expect(outcome.isSent).toBe(false);
+  },
+);

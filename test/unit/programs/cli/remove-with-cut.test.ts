@@ -7,7 +7,7 @@ import { east, runAt, type Answers } from "../../../support/cli-world.ts";
 const row = "c".repeat(64);
 const target = "d".repeat(64);
 const line = `spanner bolt remove west-1 --cut ${row} --yes`;
-const removed = { target, by: east, cut: [row], notAsked: [], row: "e".repeat(64), dryRun: false };
+const removed = { target, by: east, cut: [row], notAsked: [], waiting: 0, row: "e".repeat(64), dryRun: false };
 const web = { envoy: "a".repeat(64), hostname: "web.example.com", isNameTaken: false };
 
 function server(undo: () => AnswerJson): Answers {
@@ -45,26 +45,18 @@ test("a dry run is one in both orders, and says who stays out", async () => {
 test.each([
   ["has nothing to undo", undone(), false],
   [
-    "lacks the verb",
-    server(() => ({ answer: "refused", refusal: { code: "NOT_FOUND", message: "Nothing." }, row: null })),
-    true,
-  ],
-  [
     "is gone after the first order",
     server(() => {
       throw new ClientRefused({ code: "UNREACHABLE", message: "No answer." });
     }),
     true,
   ],
-])(
-  "RL-4 a script sees the exit code and the fields of the removal alone if the server %s",
-  async (_, answers, warns) => {
-    const { code, out, err } = await runAt(`${line} -o json`, answers);
-    expect(code).toBe(0);
-    expect(JSON.parse(out)).toEqual({ ...removed, warnings: [], would: null });
-    expect(err.includes("Warning")).toEqual(warns);
-  },
-);
+])("a script sees the exit code and the fields of the removal alone if the server %s", async (_, answers, warns) => {
+  const { code, out, err } = await runAt(`${line} -o json`, answers);
+  expect(code).toBe(0);
+  expect(JSON.parse(out)).toEqual({ ...removed, warnings: [], would: null });
+  expect(err.includes("Warning")).toEqual(warns);
+});
 
 test("no second order follows without a cut, or after a refusal; a time without a cut is refused", async () => {
   const plain = await runAt("spanner bolt remove west-1 --yes", undone(web));

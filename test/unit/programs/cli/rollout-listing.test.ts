@@ -42,9 +42,9 @@ test("only a halt for silence alone is said to end by itself", async () => {
   expect(await textOf(haltedFor("silent", "failed"))).not.toContain("ends by itself");
 });
 
-test("a resume is said to retry a refusal, except at a server of 0.2.0", async () => {
-  expect(await textOf({ ...haltedFor("taken-back"), checkinMs: 1_000 })).toMatch(/try it again.*envoys hold/u);
-  expect(await textOf(haltedFor("taken-back"))).not.toContain("try it again");
+test("a resume is said to retry a refusal", async () => {
+  expect(await textOf(haltedFor("taken-back"))).toMatch(/try it again.*envoys hold/u);
+  expect(await textOf(haltedFor("failed"))).not.toContain("try it again");
 });
 
 test("a finished rollout names the machines that it has left out, and the bolts that have not told", async () => {

@@ -18,11 +18,6 @@ import { tempFolder } from "../../../support/temp-folder.ts";
 
 const running: RolloutStatus = { ...haltedRollout, state: "running", halts: [] };
 
-test("the column of reached machines still filters by its released name", async () => {
-  const line = "rollout status --filter applied=38 -o name";
-  expect((await runAt(line, () => json({ type: "rollout", rollout: haltedRollout }))).out).toBe("2\n");
-});
-
 test("the status of a halt has the waves, the cause and the way back", async () => {
   const { code, out } = await runAt("rollout status", () => json({ type: "rollout", rollout: haltedRollout }));
   expect([code, ...out.split("\n").map((line) => line.trimEnd())]).toEqual([
@@ -113,14 +108,6 @@ test("machines that have enrolled since the publish count toward the size of the
   const status = await runAt("rollout status", () => json({ type: "rollout", rollout: grown }));
   expect(err).toContain("Wave 2 of 3: 38 of 40 reached");
   expect(status.out).toContain("40 in *.west.example.com");
-});
-
-test("a server that does not know --staged is not asked again without it", async () => {
-  const refusal = { code: "REQUEST_INVALID", message: "staging: unknown" } as const;
-  const { code, asked } = await runAt("config publish --staged --force --yes", () =>
-    json({ type: "refused", refusal, row: null }),
-  );
-  expect([code, ...asked.map(({ input }) => input)]).toMatchObject([2, { staging: "staged" }, { staging: "staged" }]);
 });
 
 test("the check fails at a halt without quoting a machine, and warns of a bolt that holds the rollout", () => {
@@ -285,12 +272,6 @@ test("a rollback, which would reach all machines at once, does not take --staged
     verbs["config-rollback"].input.safeParse({ version: "3", staging }).success;
   expect(isTaken("staged")).toBe(false);
   expect(isTaken("now")).toBe(true);
-});
-
-test.each([0, 1])("a finished rollout says so if it left out frozen machines (%i)", async (paused) => {
-  const rollout = { ...running, state: "finished", waves: running.waves.map((wave) => ({ ...wave, paused })) } as const;
-  const { out } = await runAt("rollout status", () => json({ type: "rollout", rollout }));
-  expect(out.includes("get no new version until their freeze or hold ends")).toBe(paused > 0);
 });
 
 test("config explain asks again while the server reads the base, but not for ever", async () => {

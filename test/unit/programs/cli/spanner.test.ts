@@ -25,11 +25,13 @@ import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 import { makeRecoveryKey } from "../../../../src/programs/cli/members/recovery-key.ts";
 
-const seed = "5e".repeat(32);
+/** The recovery key, which vigocli makes. A server that sends one of its own is not believed. */
+const planted = "5e".repeat(32);
+const seedIn = (text: string): string => /recovery key: +([0-9a-f]{64})/u.exec(text)?.[1] ?? "";
 
 function founded(dryRun = false): AnswerJson {
   if (dryRun) return { answer: "founded", genesis: null, recoveryKey: null, recoverySeed: null, dryRun };
-  return { answer: "founded", genesis, recoveryKey: west, recoverySeed: seed, dryRun };
+  return { answer: "founded", genesis, recoveryKey: west, recoverySeed: planted, dryRun };
 }
 
 const founding: Answers = (verb, input) => {
@@ -43,7 +45,9 @@ test("init shows spanner, genesis and the recovery key once, with the advice on 
   expect(asked[0]).toEqual({ verb: "init", input: { dryRun: false, recoveryKey: expect.any(String) as string } });
   expect(out).toContain("alexander4-prod");
   expect(out).toContain(genesis);
+  const seed = seedIn(out);
   expect(out.split(seed)).toHaveLength(2);
+  expect(out).not.toContain(planted);
   expect(err).toContain("offline");
   expect(err).not.toContain(seed);
 });
@@ -53,7 +57,7 @@ test("the recovery key is shown also when the server does not answer a second ti
     verb === "init" ? founded() : Promise.reject(new ClientRefused({ code: "UNREACHABLE", message: "Gone." }));
   const { code, out } = await runAt("spanner init", answers);
   expect(code).toBe(0);
-  expect(out).toContain(seed);
+  expect(seedIn(out)).toHaveLength(64);
 });
 
 test("init as JSON has the recovery seed", async () => {
@@ -63,7 +67,7 @@ test("init as JSON has the recovery seed", async () => {
     warnings: [],
     genesis,
     recoveryKey: west,
-    recoverySeed: seed,
+    recoverySeed: expect.stringMatching(/^(?!5e5e5e)[0-9a-f]{64}$/u) as string,
     dryRun: false,
     would: null,
   });
@@ -73,8 +77,9 @@ test("with --recovery-out the key goes to a file of mode 0600 and not to stdout"
   const folder = tempFolder();
   const { code, out, err } = await runAt("spanner init --recovery-out r.key", founding, { workingFolder: folder });
   expect(code).toBe(0);
-  expect(out + err).not.toContain(seed);
-  expect(readFileSync(join(folder, "r.key"), "utf8")).toBe(`${seed}\n`);
+  const saved = readFileSync(join(folder, "r.key"), "utf8");
+  expect(saved).toMatch(/^[0-9a-f]{64}\n$/u);
+  expect(out + err).not.toContain(saved.trim());
   expect(statSync(join(folder, "r.key")).mode & 0o777).toBe(0o600);
 });
 
@@ -149,12 +154,21 @@ test("CL-3 with --yes it is done, on a terminal it is asked, and a no changes no
 
 test("CL-3 a dry run of a removal needs no confirmation", async () => {
   const answers: Answers = () =>
-    json({ type: "removed", target: west, row: null, by: east, cut: [], notAsked: ["north-1"], dryRun: true });
+    json({
+      type: "removed",
+      target: west,
+      row: null,
+      by: east,
+      cut: [genesis],
+      notAsked: ["north-1"],
+      waiting: 0,
+      dryRun: true,
+    });
   const { code, asked, out, err } = await runAt("spanner bolt remove west-1 --dry-run", answers);
   expect(code).toBe(0);
   expect(asked[0]?.input).toEqual({ bolt: "west-1", cut: null, dryRun: true });
   expect(out).toContain("north-1");
-  expect(out).toMatch(/^still valid: +what it has signed so far$/mu);
+  expect(out).toMatch(/^still valid: +what it signed up to and including row \w+$/mu);
   expect(err).toContain("Dry run");
 });
 
@@ -162,6 +176,7 @@ test("CL-3 a removal takes cuts and the recovery key from a file that only its o
   const folder = tempFolder();
   const answers: Answers = () =>
     json({ type: "removed", target: west, row: genesis, by: east, cut: [genesis], notAsked: [], dryRun: false });
+  const seed = planted;
   writeFileSync(join(folder, "open.key"), seed, { mode: 0o644 });
   writeFileSync(join(folder, "r.key"), `${seed}\n`, { mode: 0o600 });
   const line = `spanner bolt remove west-1 --yes --cut ${genesis.toUpperCase()} --recovery-key-file`;
@@ -216,10 +231,10 @@ test("an invite goes to a file of mode 0600 with --out, and may be bound to a ke
 
 const joined: Answers = () => json({ type: "joined", bolt: west, sponsor: east, admit: genesis, dryRun: false });
 
-test("a join ends with the warning about its closed port, and waits for no bolt that cannot tell", async () => {
+test("a join ends with the warning about its closed port", async () => {
   const closed = { check: "port of west-1", result: "warning", says: "closed", next: "open it", bolt: west } as const;
-  const statuses = (version: string, ...later: Partial<StatusJson>[]): Answers => {
-    const bolts = [boltReport({ id: east, version }), boltReport({ version: "0.6.0" })];
+  const statuses = (...later: Partial<StatusJson>[]): Answers => {
+    const bolts = [boltReport({ id: east }), boltReport()];
     const changes = [{}, ...later];
     return (verb, input) =>
       verb === "status"
@@ -231,13 +246,11 @@ test("a join ends with the warning about its closed port, and waits for no bolt 
   };
   const host = { pause: async () => true };
   const line = "spanner bolt join --code text";
-  const shown = await runAt(line, statuses("0.6.0", {}, { findings: [closed] }), host);
+  const shown = await runAt(line, statuses({}, { findings: [closed] }), host);
   expect([shown.code, shown.err]).toEqual([0, expect.stringContaining("Warning: closed.\n  Next: open it\n")]);
-  const { out } = await runAt(`${line} -o json`, statuses("0.6.0", { findings: [closed] }), host);
+  const { out } = await runAt(`${line} -o json`, statuses({ findings: [closed] }), host);
   expect(JSON.parse(out)).toMatchObject({ warnings: [{ about: "port", says: "closed" }] });
-  const old = await runAt(line, statuses("0.5.0", { findings: [closed] }), host);
-  expect([old.code, old.asked.length]).toEqual([0, 2]);
-  expect(await runAt(line, statuses("0.6.0"), { pause: async () => false })).toMatchObject({ code: 0 });
+  expect(await runAt(line, statuses(), { pause: async () => false })).toMatchObject({ code: 0 });
 });
 
 test("join takes the invite from an argument, a file or stdin, and from exactly one of them", async () => {

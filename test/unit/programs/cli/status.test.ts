@@ -25,19 +25,18 @@ test("status shows every bolt with key, marks, age, path and envoys below the st
   expect(out).toMatch(/west-1 +eeeeeeeeee +online +350 ms +multicast +12/u);
 });
 
-test("columns and states are named as on the pages; --filter and --sort-by take the old names too", async () => {
+test("columns and states are named as on the pages, also for --filter and --sort-by", async () => {
   const bolts = [
     boltReport({ id: east, name: "east-1", ageMs: 900 }),
-    boltReport({ marks: ["contested"], ageMs: 300 }),
+    boltReport({ marks: ["stale"], ageMs: 300 }),
   ];
   const named = async (options: string): Promise<string> => {
     const { out } = await runAt(`spanner bolt list -o name ${options}`, () => statusAnswer({ bolts }));
     return out.trim().replaceAll("\n", " ");
   };
   expect(await named("--filter status=online")).toBe("east-1");
-  expect(await named("--filter status=fresh")).toBe("east-1");
-  expect(await named("--filter status=contested")).toBe("west-1");
-  expect(await named("--filter heard-by=multicast --sort-by age")).toBe("west-1 east-1");
+  expect(await named("--filter status=stale")).toBe("west-1");
+  expect(await named("--filter connection=multicast --sort-by last-seen")).toBe("west-1 east-1");
   expect(await named("--sort-by -last-seen")).toBe("east-1 west-1");
 });
 
@@ -208,7 +207,7 @@ test("bolts are listed by name for scripts, sorted and filtered", async () => {
   const bolts = [boltReport({ name: "c", ageMs: 9_000 }), boltReport({ name: "a", ageMs: 20_000, marks: ["stale"] })];
   const list = (options: string): Promise<string> =>
     runAt(`spanner bolt list -o name ${options}`, () => statusAnswer({ bolts })).then(({ out }) => out);
-  expect(await list("--sort-by age")).toBe("c\na\n");
+  expect(await list("--sort-by last-seen")).toBe("c\na\n");
   expect(await list("--sort-by name")).toBe("a\nc\n");
   expect(await list("--filter status=stale")).toBe("a\n");
 });

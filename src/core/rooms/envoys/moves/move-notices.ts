@@ -3,8 +3,7 @@
  * between two bolts (known-moves.ts). A notice is sent when the envoy's record changes, when a stream to a peer opens,
  * and every five minutes while the move lasts.
  *
- * Each peer replies which of those envoys it serves, so a source learns of an arrival at any bolt. A bolt of an older
- * release refuses the message; `checkArrivals` in hand-over.ts asks it for arrivals.
+ * Each peer replies which of those envoys it serves, so a source learns of an arrival at any bolt.
  */
 import { canRise, compareHeights, isSamePlacement, type Placement } from "../../../fleet-model/placement.ts";
 import { placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";

@@ -1,6 +1,6 @@
 /**
  * Brings the runs of an envoy along when it changes its bolt. The new bolt fetches them from the former one, or from
- * the copy at its standby, by the request that also lists runs; so the former bolt may be of any release. The source of
+ * the copy at its standby, by the request that also lists runs. The source of
  * a hand-over hears of the arrival only afterwards, and so is not drained while it alone has the runs.
  *
  *   wanted --a lane is free--> each former bolt, page by page --> the runs on this disk --> the others are stored

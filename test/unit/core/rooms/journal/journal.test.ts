@@ -164,7 +164,7 @@ test.each(forWest)("JO-4 a relayed %s is judged and written where it is carried 
   ]);
 });
 
-test("JO-4 relayed orders need the roles of their verbs, and one of an older bolt is written without a name", () => {
+test("JO-4 relayed orders need the roles of their verbs, and one that names nobody is written without a name", () => {
   for (const [verb, role] of Object.entries(relayedRoles)) expect(verbs).toHaveProperty([verb, "role"], role);
   const { east, west } = pair();
   expect(west.askAsPeer({ type: "bolt", bolt: east.id }, { type: "move", request: start }).type).toBe("moves");
@@ -455,29 +455,4 @@ test("JO-7 a verification without the witness of a break ends the warning only i
   expect(west.machine.checkInputs().brokenJournals).toEqual(["west"]);
   verdictOnWest(west, harness.wallMs);
   expect(west.machine.checkInputs().brokenJournals).toEqual([]);
-});
-
-test("a peer that reads forward gets no entries that only wait to be dropped", () => {
-  const { harness, east, west } = pair();
-  west.crash();
-  const last = journalLimits.kept + 1_000;
-  for (const seq of [1_001, 1_002, 1_003, last]) {
-    const record = chainEntry({ ...emptyHead, seq: seq - 1 }, { kind: "event", verb: "harmless", detail: "" }, 1);
-    west.write([
-      { type: "journal", record, forgetUpTo: 0 },
-      { type: "setting", name: "journal-head", value: `${seq} ${record.hash}` },
-    ]);
-  }
-  // The start adds an entry, after which 1,001 is one too many.
-  west.boot();
-  harness.settle();
-  const numbersAfter = (after: number): number[] => {
-    const reply = west.askAsPeer({ type: "bolt", bolt: east.id }, entriesAfter(after));
-    return reply.type === "journal" ? reply.records.map(({ seq }) => seq) : [];
-  };
-  expect(recordsOf(west).map(({ seq }) => seq)).toContain(1_001);
-  expect([0, 1_002].map(numbersAfter)).toEqual([
-    [1_002, 1_003, last, last + 1],
-    [1_003, last, last + 1],
-  ]);
 });

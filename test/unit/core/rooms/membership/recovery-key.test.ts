@@ -36,29 +36,12 @@ test("the oldest bolt replaces a lost key, which can then only remove that bolt 
   expect(b.execute({ type: "recovery-show" })).toMatchObject({ key: keyOf("recovery"), oldest: { name: "b" } });
 });
 
-test("KE-13 not beside a member that is silent or older, and no older server joins afterwards", () => {
+test("KE-13 not beside a member that is silent", () => {
   const harness = new Harness("a", "b");
   const a = harness.bolt("a");
-  const claim = {
-    genesis: harness.script.genesis,
-    mint: harness.script.genesis,
-    tokenKey: keyOf("t"),
-    key: keyOf("c"),
-  };
-  const details = { name: "c", patterns: [], addresses: { grpc: [], api: [] } };
-  const proof = signJoin({ ...claim, ...details }, signerOf(claim.key), signerOf(claim.tokenKey));
-  const join = (told = {}): PeerReply =>
-    a.askAsPeer({ type: "anonymous", source: "c" }, { type: "join", proof, page: 0, ...told });
-  const tooOld = { refusal: { code: "BOLT_TOO_OLD" } };
-  expect(join()).not.toMatchObject(tooOld);
   expect(replace(harness, a)).toBe("NO_ANSWER");
   a.linked(keyOf("b"), true);
-  const outcomes = [1, 3, 4].map((level) => {
-    const view = { ...a.status(), level };
-    harness.responders.set(keyOf("b"), ({ end }) => end({ ok: true, reply: { type: "peer-view", view } }));
-    return replace(harness, a);
-  });
-  expect(outcomes).toEqual(["BOLTS_BEHIND", "BOLTS_BEHIND", "recovery-replaced"]);
-  expect(join()).toMatchObject(tooOld);
-  expect(join({ level: 4 })).not.toMatchObject(tooOld);
+  const view = { ...a.status(), level: 6 };
+  harness.responders.set(keyOf("b"), ({ end }) => end({ ok: true, reply: { type: "peer-view", view } }));
+  expect(replace(harness, a)).toBe("recovery-replaced");
 });

@@ -27,8 +27,16 @@ function show(
   page = 0,
 ): PeerReply {
   const proof = proofOf(ticket, joiner, over);
-  return to.askAsPeer({ type: "anonymous", source: "203.0.113.9" }, { type: "join", proof, page });
+  return to.askAsPeer({ type: "anonymous", source: "203.0.113.9" }, { type: "join", proof, page, level: 6 });
 }
+
+test.each([{}, { level: 5 }])("RL-4 a joiner that tells %j is too old, and spends no invite", (told) => {
+  const { harness, east, ticket } = founderWithInvite();
+  const one = harness.bolt("one");
+  const request = { type: "join", proof: proofOf(ticket, one), page: 0, ...told } as const;
+  expect(codeOf(east.askAsPeer({ type: "anonymous", source: "one" }, request))).toBe("BOLT_TOO_OLD");
+  expect(show(east, ticket, harness.bolt("two")).type).toBe("admitted");
+});
 
 test("AD-2 T3 two joiners race with one bundle: one row, the loser gets TOKEN_SPENT", () => {
   const { harness, east, ticket } = founderWithInvite();
@@ -322,7 +330,11 @@ test("AD-12 T5 the memory of sources is bounded", () => {
   const one = harness.bolt("one");
   const proof = proofOf(ticket, one, { tokenKey: keyOf("guess") });
   for (let at = 0; at < 5_000; at++) {
-    east.serve({ type: "anonymous", source: `host ${at}` }, { type: "join", proof, page: 0 }, () => undefined);
+    east.serve(
+      { type: "anonymous", source: `host ${at}` },
+      { type: "join", proof, page: 0, level: 6 },
+      () => undefined,
+    );
   }
   expect(east.machine.image().rooms.membership.attempts.size).toBe(4_096);
 });

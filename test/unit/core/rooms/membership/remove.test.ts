@@ -99,7 +99,7 @@ test("an elder whose disk takes no writes is passed over for the next", () => {
 
 test("nobody older is linked: REMOVE_NEEDS_ELDER with the recovery line", () => {
   const [, west] = spanner(new Harness(), "east", "west");
-  const next = "run the same command with --recovery-key-file FILE --sign-here";
+  const next = "run the same command with --recovery-key-file FILE";
   const message = "No member is older than east, so only the recovery key can remove it.";
   expect(west.execute(remove("east"))).toMatchObject({ refusal: { code: "REMOVE_NEEDS_ELDER", message, next } });
 });

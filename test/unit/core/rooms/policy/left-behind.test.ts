@@ -74,14 +74,13 @@ test("SK-7 bolts that cannot read it keep it from being published, also in a dry
 });
 
 test.each([
-  [4, "0.2.0", "old-agents"],
-  [5, "0.2.0", "old-agents"],
-  [6, "0.3.0", "agents-below"],
-])("SK-7 a policy of level %i needs %s, and a bolt of that level is asked with %s", (level, version, request) => {
+  [5, "0.2.0"],
+  [6, "0.3.0"],
+])("SK-7 a policy of level %i needs %s, and only a bolt of that level is asked for its agents", (level, version) => {
   const { bolt, asked } = beside({ c: { level: level - 1, agents: [] }, d: { level, agents: [] } });
   const refusal = { value: "c", next: expect.stringContaining(`to ${version} first`) as string };
   expect(publish(bolt, ofLevel(level))).toMatchObject({ refusal });
-  expect(asked.filter((type) => type !== "peer-view")).toEqual([request]);
+  expect(asked.filter((type) => type !== "peer-view")).toEqual(["agents-below"]);
 });
 
 test.each<PeerRequest>([{ type: "peer-view" }, { type: "old-agents", from: 0 }])(
@@ -91,7 +90,7 @@ test.each<PeerRequest>([{ type: "peer-view" }, { type: "old-agents", from: 0 }])
     const reply = replyOf(understood, { level: softwareLevel, agents: [] });
     let asked = 0;
     harness.responders.set(keyOf("c"), ({ request, end }) => {
-      const isAnswered = ["peer-view", "old-agents"].includes(request.type) && ++asked < 20;
+      const isAnswered = ["peer-view", "agents-below"].includes(request.type) && ++asked < 20;
       end(isAnswered && reply !== null ? { ok: true, reply } : { ok: false, why: "unreachable", perhapsDone: false });
     });
     expect(publish(harness.bolt("b"), policy)).toMatchObject({ type: "published", behind: { unknown: ["c"] } });
@@ -124,7 +123,7 @@ test("machines are named whose own line uses something that their agents do not 
   const named = (): unknown => publish(bolt, policy, { dryRun: true });
   const behind = { bolts: [], machines: ["web1.example.com", "web9.example.com"], more: false, unknown: [] };
   expect(named()).toMatchObject({ dryRun: true, behind });
-  expect(asked).toEqual(["peer-view", "old-agents", "old-agents", "old-agents"]);
+  expect(asked).toEqual(["peer-view", "agents-below", "agents-below", "agents-below"]);
   // An upgraded agent is not named any more.
   checkIn(bolt, "web1", { software: { version: null, level: softwareLevel } });
   expect(named()).toMatchObject({ behind: { ...behind, machines: ["web9.example.com"] } });

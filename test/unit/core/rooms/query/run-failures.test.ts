@@ -106,47 +106,6 @@ test("an envoy is counted however many runs others have reported since, and howe
   expect(failures.filter(({ sinceMs }) => sinceMs === runOf(3).startedMs)).toHaveLength(20);
 });
 
-test("the failures of a bolt that does not know the question are read from its rows and runs", () => {
-  const verdict = three(2);
-  const older = required(verdict.run.bolt("b2").bolt(), "b2 runs");
-  const step = older.step.bind(older);
-  older.step = (input, now) => {
-    if (input.type !== "request" || !("peer" in input.request) || input.request.peer.type !== "failures")
-      return step(input, now);
-    const refusal = { code: "REQUEST_INVALID", message: "A request of an unknown kind." } as const;
-    return [{ type: "respond", call: input.call, answer: { type: "refused", refusal, row: null } }];
-  };
-  report(verdict, "app1.b2.example.com", "b2", failingRun(1, ["file:/a"]));
-  report(verdict, "app1.b2.example.com", "b2", failingRun(2, ["file:/a"]));
-  report(verdict, "app2.b2.example.com", "b2", failingRun(1, ["file:/b"]));
-  report(verdict, "app2.b2.example.com", "b2", runOf(2));
-  const failures = [{ resource: "file:/a", envoys: 1, detail: "file:/a in run 2", sinceMs: runOf(1).startedMs }];
-  expect(failuresOf(verdict, "b1")).toMatchObject({ failures, failing: 1, more: false, complete: true });
-});
-
-test.each<PeerReply>([
-  { type: "envoys", version: { incarnation: 1, version: 1 }, rows: [], more: false },
-  { type: "runs", runs: [], more: false },
-])("a bolt that answers both questions with $type is asked no further, and counts as unread", (answer) => {
-  const verdict = three(1);
-  report(verdict, "app1.b2.example.com", "b2", failingRun(1, ["file:/a"]));
-  advance(verdict, 20);
-  const odd = required(verdict.run.bolt("b2").bolt(), "b2 runs");
-  const step = odd.step.bind(odd);
-  const asked: string[] = [];
-  odd.step = (input, now) => {
-    if (input.type !== "request" || !("peer" in input.request)) return step(input, now);
-    const { type } = input.request.peer;
-    if (!["failures", "envoys", "runs"].includes(type) || asked.push(type) > 20) return step(input, now);
-    if (type !== "failures") return [{ type: "respond", call: input.call, answer }];
-    const refusal = { code: "REQUEST_INVALID", message: "A request of an unknown kind." } as const;
-    return [{ type: "respond", call: input.call, answer: { type: "refused", refusal, row: null } }];
-  };
-  const found = failuresOf(verdict, "b1");
-  expect(asked).toEqual(["failures", "envoys", ...(answer.type === "envoys" ? ["runs"] : [])]);
-  expect(found).toMatchObject({ failures: [], failing: 1, more: true });
-});
-
 test("the failures of a lost bolt are read from its copy, and its runs stay under its name", () => {
   const verdict = three(1, "{b1: {peers: {standby: b2}}}");
   const envoy = "web1.b1.example.com";

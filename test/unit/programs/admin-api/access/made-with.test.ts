@@ -111,14 +111,14 @@ test("a revocation names all that the token made, and --cascade revokes that and
   expect(entries.map(({ verb }) => verb)).toEqual(expect.arrayContaining(["invite-revoke", "token-revoke"]));
 });
 
-test("the lists of every bolt say who made an invite or enrollment token, and still filter by the bolt", async () => {
+test("the lists of every bolt say who made an invite or enrollment token, and filter by the bolt", async () => {
   const { harness, east, west } = await spanner();
   await east.order("alice", "invite");
   await east.envoyToken("alice", "*");
   harness.run(1_000);
   for (const { cli } of [east, west]) {
     expect((await cli("spanner invite list --filter state=open")).out).toMatch(/CREATED BY\n.* east .* alice\n/u);
-    expect((await cli("envoys token list --filter made-by=east")).out).toMatch(/CREATED BY\n.* east .* alice\n/u);
+    expect((await cli("envoys token list --filter bolt=east")).out).toMatch(/CREATED BY\n.* east .* alice\n/u);
   }
 });
 

@@ -159,7 +159,14 @@ test("AC-2 a viewer's list of runs quotes nothing that a machine said", async ()
 
 test("AC-2 a viewer learns which machine has halted a rollout, and not what it said", async () => {
   const { row: _row, comment: _comment, bolt: _bolt, waves: _waves, ...rest } = haltedRollout;
-  const { canaries: _canaries, waitingFor: _waitingFor, leftOut: _leftOut, keeping: _keeping, ...brief } = rest;
+  const {
+    canaries: _canaries,
+    waitingFor: _waitingFor,
+    leftOut: _leftOut,
+    keeping: _keeping,
+    checkinMs: _ms,
+    ...brief
+  } = rest;
   const server = await serveWeb(({ type }) =>
     type === "status"
       ? { type, status: statusReport({ rollout: brief }) }

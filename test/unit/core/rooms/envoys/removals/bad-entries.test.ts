@@ -73,11 +73,6 @@ function answerFor(harness: Harness, bolt: HarnessBolt, replyTo: (request: PeerR
   });
 }
 
-function withoutLog({ type }: PeerRequest): PeerReply | null {
-  const refusal = { code: "REQUEST_INVALID", message: "Unknown." } as const;
-  return type.startsWith("removal-") ? { type: "refused", refusal, row: null } : null;
-}
-
 /** Removes west, and returns the order that undoes its removals. */
 function cutWest(east: HarnessBolt): (sinceMs: number | null) => AdminAnswer {
   const removed = east.execute({ type: "remove", bolt: "west", cut: null, recovery: null, dryRun: false });
@@ -164,18 +159,6 @@ test.each(["no pages", "ever new pages"])(
   },
 );
 
-test("PL-104 a peer without a log ends the wait, and the check stays on while another member is missing", () => {
-  const { harness, east, west, north } = runningBolts(["east", "west", "north"], { catchUpUs: ofMs(60_000) });
-  answerFor(harness, west, withoutLog);
-  harness.link(east, west);
-  harness.run(2_000);
-  expect(said(checkIn(east, "web"))).toBe("same");
-  expect(east.status().removalsUnchecked).toBe(true);
-  harness.link(east, north);
-  harness.run(2_000);
-  expect(east.status().removalsUnchecked).toBeUndefined();
-});
-
 test("PL-104 a bolt that starts alone waits five minutes at most", () => {
   const { harness, east } = runningBolts(["east", "west"]);
   const { catchUpUs: _, ...usual } = east.config;
@@ -186,15 +169,6 @@ test("PL-104 a bolt that starts alone waits five minutes at most", () => {
   harness.run(2_000);
   expect(said(checkIn(east, "web"))).toBe("same");
   expect(east.status().removalsUnchecked).toBe(true);
-});
-
-test("PL-102 a bolt without a log is given the removal although it had no record of the machine", () => {
-  const { harness, east, west } = runningBolts(["east", "west"]);
-  answerFor(harness, west, withoutLog);
-  harness.link();
-  checkIn(east, "web");
-  expect(takeOut(east, "web")).toMatchObject({ type: "taken-out", missing: [] });
-  expect(west.machine.ledger.get(envoyOf("web"))?.record.state.type).toBe("removed");
 });
 
 test("a restored bolt that takes a tombstone back from its fleet logs no second removal", () => {
