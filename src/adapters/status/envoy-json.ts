@@ -71,8 +71,7 @@ export const envoySchema = z
     reachability: z.enum(["online", "offline"]),
     policyState: z
       .enum(["applied", "pending", "no-policy", "unknown", "waiting"])
-      .exactOptional()
-      .describe("Whether its last run had the catalog that the policy gives it. Older servers leave it out."),
+      .describe("Whether its last run had the catalog that the policy gives it."),
     misplaced: z.boolean(),
     placedBy: placedBySchema,
     fence: z.number(),

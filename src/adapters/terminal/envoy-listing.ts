@@ -94,7 +94,7 @@ function remarkOf(
     ...(agent?.isTooOld === true ? ["agent too old"] : []),
   ];
   if (duplicate !== undefined) remarks.push(`duplicate (${duplicate.addresses.join(" and ")})`);
-  const ofPolicy = policyState === undefined || moving !== undefined ? null : policyRemark(policyState, status);
+  const ofPolicy = moving !== undefined ? null : policyRemark(policyState, status);
   const words = [...pauseWords(pauses), ofPolicy].map((word) => (isForPeople ? word : word?.replaceAll(" ", "-")));
   const parts = [remarks.join(", "), ...words];
   return parts.filter(Boolean).join(isForPeople ? ", " : ",") || "-";
@@ -117,7 +117,7 @@ export function statusTone(status: string): Tone | undefined {
 }
 
 function lacksPolicy({ policyState }: EnvoyJson): boolean {
-  return policyState !== undefined && policyState !== "applied";
+  return policyState !== "applied";
 }
 
 /** A machine that has converged to another catalog than it should have is not painted as good. */

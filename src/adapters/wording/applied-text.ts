@@ -24,10 +24,10 @@ export const failedOnLive = { policyState: "applied", status: "failed" } as cons
 
 /** The state of one machine as people are told it. */
 export function shownPolicyState(envoy: {
-  readonly policyState?: PolicyState;
+  readonly policyState: PolicyState;
   readonly status: EnvoyStatus;
 }): PolicyState | "failed" {
-  const { policyState = "unknown", status } = envoy;
+  const { policyState, status } = envoy;
   return policyState === failedOnLive.policyState && status === failedOnLive.status ? "failed" : policyState;
 }
 

@@ -49,7 +49,7 @@ function showStates(session: Session, counts: Counts): void {
     ["status", lineOf(status)],
     ["drift", lineOf(drift)],
     ["reachability", lineOf(reachability)],
-    ["policy", policyState === undefined ? "not known to this server" : lineOf(policyState, status.failed)],
+    ["policy", lineOf(policyState, status.failed)],
     ...sourceLines(bolts),
   ] as const;
   session.showFacts(lines, counts, `${total}`);

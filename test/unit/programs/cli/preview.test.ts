@@ -15,7 +15,7 @@ function answers(warnings: readonly ChangeWarning[] | null): Answers {
     if (verb === "join") return json({ type: "joined", bolt: east, sponsor: null, admit: null, dryRun });
     if (verb === "init") return json({ type: "founded", genesis: null, recoveryKey: null, recoverySeed: null, dryRun });
     if (verb === "remove")
-      return json({ type: "removed", target: west, row: null, by: east, cut: [], notAsked: [], dryRun });
+      return json({ type: "removed", target: west, row: null, by: east, cut: [], notAsked: [], waiting: 0, dryRun });
     if (verb === "takeover") return json({ type: "fenced", target: west, row: null, dryRun });
     const report = { bolt: west, state: "drained", left: 0, underway: 0, plan: [], stragglers: [] } as const;
     if (verb.startsWith("drain")) return json({ type: "drain", report });
