@@ -4,9 +4,10 @@
  * the disk.
  */
 import { X509Certificate } from "node:crypto";
-import { isIPv4, isIPv6 } from "node:net";
+import { isIP } from "node:net";
 import { termsOf, type Name } from "./certificate-terms.ts";
 import type { Validity } from "../checks/certificate-dates.ts";
+import { addressBytes } from "../input/address-bytes.ts";
 
 /** A certificate, then its issuer, and so on. */
 export type Chain = readonly [X509Certificate, ...X509Certificate[]];
@@ -177,15 +178,7 @@ function isWithin(name: Name, subtree: Name): boolean {
 }
 
 function nameOfHost(host: string): Name {
-  if (isIPv4(host)) return { form: "ip", bytes: Buffer.from(host.split(".").map(Number)) };
-  if (!isIPv6(host)) return { form: "dns", host: host.toLowerCase() };
-  // A URL writes every address as groups in hex, with at most one gap.
-  const [before = [], after = []] = new URL(`https://[${host.replace(/%.*/u, "")}]`).hostname
-    .slice(1, -1)
-    .split("::")
-    .map((half) => half.split(":"));
-  const groups = [...before, ...Array.from({ length: 8 - before.length - after.length }, () => ""), ...after];
-  return { form: "ip", bytes: Buffer.from(groups.map((group) => group.padStart(4, "0")).join(""), "hex") };
+  return isIP(host) === 0 ? { form: "dns", host: host.toLowerCase() } : { form: "ip", bytes: addressBytes(host) };
 }
 
 function textOf(name: Name): string {

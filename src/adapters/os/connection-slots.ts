@@ -4,7 +4,8 @@
  * Only anonymous connections count against their source, and only they are closed to make room, so any number of
  * enrolled machines may share one address.
  */
-import type { Socket } from "node:net";
+import { isIPv6, type Socket } from "node:net";
+import { addressBytes } from "../input/address-bytes.ts";
 
 export type Connection = Pick<Socket, "remoteAddress" | "bytesRead"> & {
   destroy(): unknown;
@@ -156,10 +157,7 @@ export function unmapped(address: string): string {
 export function sourceOfAddress(address: string): string {
   const plain = unmapped(address);
   if (plain === "127.0.0.1" || plain === "::1") return localhost;
-  if (!plain.includes(":")) return plain;
-  const [head = [], tail = []] = plain.split("::").map((part) => (part === "" ? [] : part.split(":")));
-  const zeros = Array.from({ length: 8 - head.length - tail.length }, () => "0");
-  return [...head, ...zeros, ...tail].slice(0, 4).join(":");
+  return isIPv6(plain) ? addressBytes(plain).toString("hex", 0, 8) : plain;
 }
 
 /** A key for a connection: equal for a TCP socket and the TLS socket on it, and unique among those open at one port. */

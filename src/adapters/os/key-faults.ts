@@ -4,6 +4,7 @@
  */
 import { isIP } from "node:net";
 import type { AuthorizedKey } from "./authorized-key.ts";
+import { addressBytes } from "../input/address-bytes.ts";
 
 export interface KeyFault {
   /** One sentence, with what to do. */
@@ -123,21 +124,7 @@ function isSources(value: string): boolean {
   return value.split(",").every((entry) => {
     const [, address = "", prefix] = /^!?(.*?)(?:\/(\d{1,3}))?$/u.exec(entry) ?? [];
     if (prefix === undefined || isIP(address) === 0) return address !== "";
-    const bits = bitsOf(address);
+    const bits = [...addressBytes(address)].map((byte) => byte.toString(2).padStart(8, "0")).join("");
     return Number(prefix) <= bits.length && !bits.includes("1", Number(prefix));
   });
-}
-
-function bitsOf(address: string): string {
-  if (isIP(address) === 4)
-    return address.replace(/(\d+)\.?/gu, (_, part: string) => Number(part).toString(2).padStart(8, "0"));
-  const [head = "", tail = ""] = address.split("::").map((half) =>
-    half
-      .split(":")
-      .map((part) =>
-        part.includes(".") ? bitsOf(part) : Number.parseInt(`0${part}`, 16).toString(2).padStart(16, "0"),
-      )
-      .join(""),
-  );
-  return `${head}${tail.padStart(128 - head.length, "0")}`;
 }

@@ -18,6 +18,7 @@ import { addressesByRoute, networkTable, type Interfaces } from "./default-route
 import { startOf } from "./file-start.ts";
 import { virtualizationOf } from "./virtualization.ts";
 import { familyAmong } from "../../core/policy/families.ts";
+import { addressBytes } from "../../adapters/input/address-bytes.ts";
 
 /** Node's names of processors where Debian has others. */
 const debianNames: Readonly<Record<string, string>> = { x64: "amd64", ia32: "i386", arm: "armhf", ppc64: "ppc64el" };
@@ -132,18 +133,9 @@ export function lastingAddresses(all: readonly string[], inet6: () => string): r
     if (Number.parseInt(flags, 16) % 2 === 1) temporary.add(digits);
   }
   return routed
-    .map((address) => ({ address, digits: digitsOf(address) }))
+    .map((address) => ({ address, digits: addressBytes(address).toString("hex") }))
     .filter(({ digits }) => !temporary.has(digits))
     .sort((a, b) => a.digits.length - b.digits.length || compareText(a.digits, b.digits))
     .slice(0, factLimits.listItems)
     .map(({ address }) => address);
-}
-
-/** An address with all its digits and no separators: 12 for IPv4, and 32 for IPv6. */
-function digitsOf(address: string): string {
-  const padded = (groups: string, separator: string, digits: number): string =>
-    groups.split(separator).reduce((text, group) => text + group.padStart(digits, "0"), "");
-  if (!address.includes(":")) return padded(address, ".", 3);
-  const [head = "", tail = ""] = address.split("::").map((half) => padded(half, ":", 4));
-  return head.padEnd(32 - tail.length, "0") + tail;
 }

@@ -34,8 +34,8 @@ test("AC-9 one source gets half of an empty port and a quarter of a busy one, wi
   expect(open(come(slots, 200, "10.0.0.1", "silent"))).toBe(20);
   for (const visitor of first) visitor.destroy();
   expect(open(come(slots, 200, "2001:db8::1", "talking"))).toBe(20);
-  const addresses = ["::ffff:10.0.0.1", "::ffff:127.0.0.1", "2001::1:2:3:4:5"];
-  expect(addresses.map(sourceOfAddress)).toEqual(["10.0.0.1", "localhost", "2001:0:0:1"]);
+  const addresses = ["::ffff:10.0.0.1", "::ffff:127.0.0.1", "2001::1:2:3:4:5", "fe80::1%eth0.100", ""];
+  expect(addresses.map(sourceOfAddress)).toEqual(["10.0.0.1", "localhost", "2001000000000001", "fe80000000000000", ""]);
 });
 
 test("AC-9 at a full port the largest source gives way, and silent connections to their own source", () => {
