@@ -3,6 +3,7 @@
  * many trips fill nothing at the server. Each trip has its own cookie, since several tabs may sign in at once.
  */
 import { randomBytes } from "node:crypto";
+import { parseCookie, stringifySetCookie } from "cookie";
 import { unwrap, wrap } from "../../../adapters/os/secrets.ts";
 import { signInRefused } from "./refusals.ts";
 
@@ -23,7 +24,7 @@ export interface Trip {
 
 const tripS = 600;
 /** Lax, because the way back begins at the provider's site. */
-const cookieTraits = "Path=/; Secure; HttpOnly; SameSite=Lax";
+const cookieTraits = { path: "/", secure: true, httpOnly: true, sameSite: "lax" } as const;
 
 export class Trips {
   readonly #key = randomBytes(32);
@@ -32,24 +33,20 @@ export class Trips {
     const draw = (): string => randomBytes(32).toString("base64url");
     const trip: Trip = { aim, callback, beganMs, state: draw(), nonce: draw(), verifier: draw() };
     const sealed = Buffer.from(wrap(this.#key, trip.state, Buffer.from(JSON.stringify(trip)))).toString("base64url");
-    return { trip, cookie: `${cookieStart(trip.state)}${sealed}; ${cookieTraits}; Max-Age=${tripS}` };
+    return { trip, cookie: stringifySetCookie(cookieName(trip.state), sealed, { ...cookieTraits, maxAge: tripS }) };
   }
 
   /** The trip of this state among the browser's cookies, and a cookie that deletes it. Throws `Refused`. */
   end(state: string, cookies: string, nowMs: number): { readonly trip: Trip; readonly cookie: string } {
-    const start = cookieStart(state);
-    const sealed = cookies
-      .split("; ")
-      .find((one) => one.startsWith(start))
-      ?.slice(start.length);
+    const sealed = parseCookie(cookies)[cookieName(state)];
     const bytes = unwrap(this.#key, state, Buffer.from(sealed ?? "", "base64url"));
     const trip = bytes === undefined ? null : (JSON.parse(Buffer.from(bytes).toString()) as Trip);
     if (trip === null || nowMs - trip.beganMs > 1_000 * tripS)
       throw signInRefused("its state is not one that this browser got here in the last ten minutes", "sign in again");
-    return { trip, cookie: `${start}; ${cookieTraits}; Max-Age=0` };
+    return { trip, cookie: stringifySetCookie(cookieName(state), "", { ...cookieTraits, maxAge: 0 }) };
   }
 }
 
-function cookieStart(state: string): string {
-  return `__Host-vigo-trip-${state.slice(0, 8)}=`;
+function cookieName(state: string): string {
+  return `__Host-vigo-trip-${state.slice(0, 8)}`;
 }

@@ -7,6 +7,7 @@ import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { isIP } from "node:net";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { z } from "zod";
+import { parseCookie, stringifySetCookie } from "cookie";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { roleRefusal } from "../../../core/protocol/access.ts";
 import type { JournalOrder } from "../../../core/protocol/journal.ts";
@@ -56,7 +57,7 @@ const pages = [
   "/audit",
 ];
 /** The browser shows the cookie to no script, and sends it with no request of another site. */
-const cookieTraits = "Path=/; Secure; HttpOnly; SameSite=Strict";
+const cookieTraits = { path: "/", secure: true, httpOnly: true, sameSite: "strict" } as const;
 const hidden = { hide: true };
 
 const policy = [
@@ -195,7 +196,10 @@ function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, recor
     await record({ verb: "sign-in", actor, input: caller.vouched?.facts ?? [] }, by);
     // The cookie outlasts its session, so that the sign-in page can say why that ended.
     const keptS = (2 * webSessionLimits.longestMs) / 1_000;
-    void reply.header("set-cookie", `${sessions.cookieName}=${secret}; ${cookieTraits}; Max-Age=${keptS}`);
+    void reply.header(
+      "set-cookie",
+      stringifySetCookie(sessions.cookieName, secret, { ...cookieTraits, maxAge: keptS }),
+    );
     return reply.send({ answer: "signed-in" });
   });
   app.get(path, { schema: hidden }, (request, reply) => {
@@ -218,7 +222,7 @@ function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, recor
     const caller = secret === null ? null : sessions.use(secret, request.ip);
     if (caller !== null) await record({ verb: "sign-out", actor: caller.actor, input: [] }, "");
     if (secret !== null) sessions.signOut(secret);
-    void reply.header("set-cookie", `${sessions.cookieName}=; ${cookieTraits}; Max-Age=0`);
+    void reply.header("set-cookie", stringifySetCookie(sessions.cookieName, "", { ...cookieTraits, maxAge: 0 }));
     return reply.send({ answer: "signed-out" });
   });
 }
@@ -281,9 +285,7 @@ const codeSpent: Refusal = {
 };
 
 function secretIn({ headers }: Pick<IncomingMessage, "headers">, { cookieName }: WebSessions): string | null {
-  const start = `${cookieName}=`;
-  const found = (headers.cookie ?? "").split("; ").find((one) => one.startsWith(start));
-  return found === undefined ? null : found.slice(start.length);
+  return parseCookie(headers.cookie ?? "")[cookieName] ?? null;
 }
 
 function sendFile(request: FastifyRequest, reply: FastifyReply, file: WebFile): FastifyReply {
