@@ -9,7 +9,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
-import { tarOf, type TarFile } from "./tar.ts";
+import { packTar } from "modern-tar";
 
 export interface AgentPackage {
   readonly bytes: Uint8Array;
@@ -25,19 +25,19 @@ const compress = promisify(gzip);
 
 /** Rejects with the system's error when a file of the installation is missing. */
 export async function makeAgentPackage(top: string = installation): Promise<AgentPackage> {
-  const files = new Map<string, TarFile>();
-  for (const [packed, file] of Object.entries({
-    "main.js": "launcher.cjs",
-    "program.cjs": "program.cjs",
-    "apply.cjs": "apply.cjs",
-  })) {
-    const name = `${launched}/${packed}`;
-    files.set(name, { name, bytes: await readFile(join(top, "src", "programs", "agent", file)) });
-  }
-  files.set("LICENSES", { name: "LICENSES", bytes: await readFile(join(top, "LICENSES")) });
+  const built = (name: string): Promise<Buffer> => readFile(join(top, "src", "programs", "agent", name));
   const manifest = { name: "vigo", private: true, type: "commonjs" };
-  files.set("package.json", { name: "package.json", bytes: Buffer.from(`${JSON.stringify(manifest, null, 2)}\n`) });
-  const sorted = [...files.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
-  const bytes = await compress(tarOf(sorted), { level: 6 });
+  const files = {
+    LICENSES: await readFile(join(top, "LICENSES")),
+    [`${launched}/apply.cjs`]: await built("apply.cjs"),
+    [`${launched}/main.js`]: await built("launcher.cjs"),
+    [`${launched}/program.cjs`]: await built("program.cjs"),
+    "package.json": Buffer.from(`${JSON.stringify(manifest, null, 2)}\n`),
+  };
+  const entries = Object.entries(files).map(([name, body]) => ({
+    header: { name, size: body.length, mode: 0o644, mtime: new Date(0) },
+    body,
+  }));
+  const bytes = await compress(await packTar(entries), { level: 6 });
   return { bytes, sha256: createHash("sha256").update(bytes).digest("hex") };
 }
