@@ -1,10 +1,9 @@
 /**
  * Server reflection (grpc.reflection.v1, and v1alpha for older tools): names the services of this port and hands out
  * their descriptors, as grpcurl and its like ask for them. It reveals only the published .proto files, so it does not
- * authenticate callers. The messages are few and small, and are read and written by hand.
+ * authenticate callers.
  */
-import { toBinary, type DescFile } from "@bufbuild/protobuf";
-import { BinaryReader, BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
+import { create, fromBinary, toBinary, type DescFile, type MessageInitShape } from "@bufbuild/protobuf";
 import { FileDescriptorProtoSchema } from "@bufbuild/protobuf/wkt";
 import {
   status,
@@ -15,15 +14,14 @@ import {
 import { file_agent } from "../../src/core/wire/gen/agent_pb.ts";
 import { file_parts } from "../../src/core/wire/gen/parts_pb.ts";
 import { file_spanner } from "../../src/core/wire/gen/spanner_pb.ts";
+import {
+  ServerReflectionRequestSchema,
+  ServerReflectionResponseSchema,
+  type ServerReflectionRequest,
+} from "./gen/reflection_pb.ts";
 
-/** A request: the number of the field that was set, and its text. */
-interface Question {
-  readonly field: number;
-  readonly text: string;
-}
+type Answer = NonNullable<MessageInitShape<typeof ServerReflectionResponseSchema>["messageResponse"]>;
 
-const asks = { fileByName: 3, fileBySymbol: 4, listServices: 7 };
-const answers = { files: 4, services: 6, error: 7 };
 const questionsMax = 256;
 const files: readonly DescFile[] = [file_spanner, file_agent, file_parts];
 
@@ -54,30 +52,22 @@ function reflect(call: ServerDuplexStream<Buffer, Buffer>): void {
 }
 
 /** The answer to the bytes of a ServerReflectionRequest; any bytes have one. */
-export function answer(request: Uint8Array): Uint8Array {
-  const question = read(request);
-  const writer = new BinaryWriter().tag(2, WireType.LengthDelimited).bytes(request);
-  switch (question?.field) {
-    case asks.listServices: {
-      const list = new BinaryWriter();
-      for (const name of serviceNames()) {
-        const service = new BinaryWriter().tag(1, WireType.LengthDelimited).string(name).finish();
-        list.tag(1, WireType.LengthDelimited).bytes(service);
-      }
-      return writer.tag(answers.services, WireType.LengthDelimited).bytes(list.finish()).finish();
-    }
-    case asks.fileByName:
-      return withFile(
-        writer,
-        files.find(({ proto }) => proto.name === question?.text),
-      );
-    case asks.fileBySymbol:
-      return withFile(
-        writer,
-        files.find((file) => declares(file, question?.text ?? "")),
-      );
-    default:
-      return withError(writer, status.UNIMPLEMENTED, "this question is not answered here");
+export function answer(bytes: Uint8Array): Uint8Array {
+  const originalRequest = read(bytes);
+  const response = { originalRequest, messageResponse: answerTo(originalRequest) };
+  return toBinary(ServerReflectionResponseSchema, create(ServerReflectionResponseSchema, response));
+}
+
+function answerTo({ messageRequest: asked }: ServerReflectionRequest): Answer {
+  switch (asked.case) {
+    case "listServices":
+      return { case: "listServicesResponse", value: { service: serviceNames().map((name) => ({ name })) } };
+    case "fileByFilename":
+      return fileAnswer(files.find(({ proto }) => proto.name === asked.value));
+    case "fileContainingSymbol":
+      return fileAnswer(files.find((file) => declares(file, asked.value)));
+    case undefined:
+      return errorAnswer(status.UNIMPLEMENTED, "this question is not answered here");
   }
 }
 
@@ -97,34 +87,21 @@ function declares({ proto }: DescFile, symbol: string): boolean {
   );
 }
 
-function withFile(writer: BinaryWriter, file: DescFile | undefined): Uint8Array {
-  if (file === undefined) return withError(writer, status.NOT_FOUND, "no such file or symbol");
-  const descriptor = toBinary(FileDescriptorProtoSchema, file.proto);
-  const response = new BinaryWriter().tag(1, WireType.LengthDelimited).bytes(descriptor).finish();
-  return writer.tag(answers.files, WireType.LengthDelimited).bytes(response).finish();
+function fileAnswer(file: DescFile | undefined): Answer {
+  if (file === undefined) return errorAnswer(status.NOT_FOUND, "no such file or symbol");
+  const fileDescriptorProto = [toBinary(FileDescriptorProtoSchema, file.proto)];
+  return { case: "fileDescriptorResponse", value: { fileDescriptorProto } };
 }
 
-function withError(writer: BinaryWriter, code: number, message: string): Uint8Array {
-  const error = new BinaryWriter().tag(1, WireType.Varint).int32(code).tag(2, WireType.LengthDelimited).string(message);
-  return writer.tag(answers.error, WireType.LengthDelimited).bytes(error.finish()).finish();
+function errorAnswer(errorCode: number, errorMessage: string): Answer {
+  return { case: "errorResponse", value: { errorCode, errorMessage } };
 }
 
-/** The question in a request, or undefined when it is unreadable. Of several the last counts, as in any oneof. */
-function read(request: Uint8Array): Question | undefined {
+/** Unreadable bytes ask nothing. */
+function read(bytes: Uint8Array): ServerReflectionRequest {
   try {
-    const reader = new BinaryReader(request);
-    let question: Question | undefined;
-    while (reader.pos < reader.len) {
-      const [field, type] = reader.tag();
-      if (type === WireType.LengthDelimited && field !== 1) question = { field, text: textOf(reader.bytes()) };
-      else reader.skip(type, field);
-    }
-    return question;
+    return fromBinary(ServerReflectionRequestSchema, bytes);
   } catch {
-    return undefined;
+    return create(ServerReflectionRequestSchema);
   }
-}
-
-function textOf(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString("utf8");
 }

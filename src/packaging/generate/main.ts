@@ -1,18 +1,18 @@
 /**
  * `npm run generate`: writes the files that are generated and committed. These are docs/schemas and docs/reference,
  * from the declarations in the source, the routes of the verbs, the coverage points of the core, the types of the
- * library, and src/core/wire/gen, from the .proto files. With --check it writes nothing,
+ * library, and the code for protobuf, from the .proto files. With --check it writes nothing,
  * and fails when a committed file differs from what it would write.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { coveragePointsFile, coveragePointsSource } from "./coverage-points.ts";
-import { protobufFiles, protobufFolder } from "./protobuf.ts";
+import { protobufFiles, protoFolders } from "./protobuf.ts";
 
 const isCheck = process.argv.includes("--check");
 
 // The code for protobuf comes first, and the rest is imported only then, because the rest imports that code.
-put(protobufFiles(), protobufFolder);
+for (const folder of protoFolders) put(protobufFiles(folder), join(folder, "gen"));
 put(new Map([[coveragePointsFile, coveragePointsSource()]]));
 await putRoutes();
 await putDocuments();

@@ -4,11 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runTool } from "../build.ts";
 
-const protoFolder = "src/core/wire";
-export const protobufFolder = join(protoFolder, "gen");
+/** The code for the .proto files of each of these folders goes into its `gen`. */
+export const protoFolders = ["src/core/wire", "transports/grpc"];
 
 /** The texts of the generated files, by their paths in the checkout. */
-export function protobufFiles(): Map<string, string> {
+export function protobufFiles(protoFolder: string): Map<string, string> {
   const protos = readdirSync(protoFolder).filter((name) => name.endsWith(".proto"));
   const fresh = mkdtempSync(join(tmpdir(), "vigo-proto-"));
   try {
@@ -17,7 +17,7 @@ export function protobufFiles(): Map<string, string> {
     const next = "mend what it names; if protoc is missing, install Debian's protobuf-compiler";
     runTool(["protoc", `-I${protoFolder}`, plugin, ...output, ...protos.sort()], undefined, next);
     return new Map(
-      readdirSync(fresh).map((name) => [join(protobufFolder, name), readFileSync(join(fresh, name), "utf8")]),
+      readdirSync(fresh).map((name) => [join(protoFolder, "gen", name), readFileSync(join(fresh, name), "utf8")]),
     );
   } finally {
     rmSync(fresh, { recursive: true, force: true });
