@@ -17,6 +17,7 @@ import type { CauseChain, RunTimeline } from "./timeline.ts";
 import { expectedBy, oracleText } from "../invariants/violation.ts";
 import { readAssets, singleFilePage, type Assets } from "./single-file.ts";
 import { caveatLines } from "./caveats.ts";
+import { splitLines } from "../../src/core/kernel/text.ts";
 
 /** A run, with its timeline when the report shows one. */
 export interface ReportedRun {
@@ -145,7 +146,7 @@ ${timeline.logEntries.length === 0 ? markup`<p>Nothing was logged.</p>` : logTab
 function scenarioOf(text: string, saveAs: string | null): Markup {
   const advice =
     saveAs === null ? "" : `. Save this as ${saveAs} for that command, which plays it without your own oracles`;
-  const lines = text.split(/\r?\n/u).map((line) => markup`${line}`);
+  const lines = splitLines(text).map((line) => markup`${line}`);
   return markup`<details><summary>The scenario${advice}</summary>
 <pre>${lines}</pre>
 </details>`;

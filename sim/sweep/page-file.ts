@@ -1,6 +1,6 @@
 /** The page of a sweep: one HTML file that needs no network. Its script adds the plots; all else is there without it. */
 import { readFileSync } from "node:fs";
-import { escapeUnsafe } from "../../src/core/kernel/text.ts";
+import { splitLines, escapeUnsafe } from "../../src/core/kernel/text.ts";
 import { Markup, markup } from "../report/markup.ts";
 import { readAssets, singleFilePage } from "../report/single-file.ts";
 import type { SweepResults } from "./results.ts";
@@ -13,7 +13,7 @@ export function sweepPage(results: SweepResults): string {
   const runsLeft = unfinished.reduce((sum, one) => sum + one.runs_left, 0);
   const notes = [...troubleNotes(results), ...generalNotes(results, names)];
   const json = escapeUnsafe(JSON.stringify(results)).replaceAll("<", "\\u003c");
-  const terms = readFileSync(new URL("../../LICENSES", import.meta.url), "utf8").split(/\r?\n/u);
+  const terms = splitLines(readFileSync(new URL("../../LICENSES", import.meta.url), "utf8"));
   const body = markup`<main class="sweep">
 <h1>${scenario}</h1>
 <p class="${results.failed > 0 ? "fail" : ""}">${totalsText(results)}.${runsLeft > 0 ? ` Runs that are not played yet: ${runsLeft}.` : ""}</p>

@@ -11,6 +11,7 @@ import { applyClick, momentAfterClick, type Click } from "../clicks.ts";
 import { textMax, type Exhibit, type Outcome, type Played, type Preview } from "../protocol.ts";
 import { valueAt, withKey } from "../yaml-edits.ts";
 import type { Runner } from "./runner.tsx";
+import { splitLines } from "../../../src/core/kernel/text.ts";
 
 /** How long typing has to rest before the text is played. */
 const typingMs = 400;
@@ -196,7 +197,7 @@ function seedIn(text: string): number {
   return typeof seed === "number" ? seed : 1;
 }
 
-/** The editor knows one kind of line break, and no byte order mark. */
+/** The editor knows one kind of line break. */
 function asInEditor(text: string): string {
-  return text.replace(/^\uFEFF/u, "").replaceAll(/\r\n?/gu, "\n");
+  return splitLines(text).join("\n");
 }

@@ -34,6 +34,7 @@ import { laterFactVariables } from "../../core/policy/facts.ts";
 import { assertionOf } from "../../core/policy/assertion.ts";
 import { editionEntry, editionName, type Edition } from "../../core/policy/edition.ts";
 import { packValue } from "../../core/policy/variable-value.ts";
+import { splitLines } from "../../core/kernel/text.ts";
 
 /** The files of stacks/ as they were read. */
 interface ReadStacks {
@@ -295,7 +296,7 @@ export function linesWanting(resource: Resource, crate: Crate, lines: readonly P
 function placer(
   sources: readonly SourceFile[],
 ): (loaded: LoadedCrate, at: number, lintWarning: LintWarning) => Problem {
-  const linesOf = memoized(({ text }: SourceFile) => text.split(/\r\n?|\n/u));
+  const linesOf = memoized(({ text }: SourceFile) => splitLines(text));
   return ({ crate, problemAt }, resource, { at, isWarning: _isWarning, ...complaint }) => {
     const problem = problemAt(["resources", resource, "when"], complaint);
     const source = sources.find(({ path }) => problem.file.endsWith(`/${path}`));

@@ -4,7 +4,7 @@
  * reports (SC-1, SC-8). Secrets are filled in like all variables. A resource lists those that it uses, so that its
  * agent knows what to hide.
  */
-import { textsOf } from "../../core/kernel/text.ts";
+import { splitLines, textsOf } from "../../core/kernel/text.ts";
 import { namesIn, unescapeBraces } from "../../core/policy/fill.ts";
 import type { SourceFile, Variables } from "../../core/policy/policy.ts";
 import { hidePrivateKeys } from "../../core/policy/private-keys.ts";
@@ -107,8 +107,8 @@ export class StacksSecrets {
     const linesOf = new Map<string, readonly string[]>();
     return problems.map(({ value, suggestion, ...problem }) => {
       const { file, path, message } = problem;
-      const lines = linesOf.get(file) ?? sources.find((one) => file.endsWith(`/${one.path}`))?.text.split(/\r\n?|\n/u);
-      linesOf.set(file, lines ?? []);
+      const lines = linesOf.get(file) ?? splitLines(sources.find((one) => file.endsWith(`/${one.path}`))?.text ?? "");
+      linesOf.set(file, lines);
       const isAllSecret = secretFiles.some((one) => file.endsWith(`/${one}`));
       const mayQuote = path === "" && !ofPasting.test(message);
       if (isAllSecret) return { ...problem, path: "", message: mayQuote ? notYaml : mask(message) };
@@ -116,7 +116,7 @@ export class StacksSecrets {
       // A problem below `secrets` loses its value and the rest of its path: YAML may have split an unquoted secret at a
       // comma or a colon, and taken a part of it for a key.
       if (section !== undefined) return { ...problem, path: section };
-      if (path === "" && isBelowSecrets(lines ?? [], problem)) {
+      if (path === "" && isBelowSecrets(lines, problem)) {
         return { ...problem, message: notYaml };
       }
       return {

@@ -8,7 +8,7 @@
  * is first given every value whose name stands anywhere in it, and later loses those that it has not used.
  */
 import { append } from "../../core/kernel/collections.ts";
-import { closestWord, textsOf } from "../../core/kernel/text.ts";
+import { splitLines, closestWord, textsOf } from "../../core/kernel/text.ts";
 import { noteNames } from "../../core/policy/crate-notes.ts";
 import { namesUsedBy } from "../../core/policy/fill.ts";
 import { policyLimits, type Crate, type PolicyLine, type SourceFile } from "../../core/policy/policy.ts";
@@ -168,7 +168,7 @@ export class SharedValues {
       const complaint = complaintOf(name);
       return complaint === null ? [] : problemAt(["secrets", name], complaint);
     });
-    const ofFilters = (text.includes("default") ? text.split(/\r\n?|\n/u) : []).flatMap((line, at) =>
+    const ofFilters = (text.includes("default") ? splitLines(text) : []).flatMap((line, at) =>
       [...(/^\s*#/u.test(line) ? [] : line.matchAll(/\{\{\s*([a-z][a-z0-9_.]*)\s*\|\s*default\b/gu))].flatMap(
         (found) => {
           const complaint = complaintOf(found[1] ?? "");

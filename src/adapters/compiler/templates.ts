@@ -36,6 +36,7 @@ import { linesWanting } from "./conditions.ts";
 import { editionName, type Edition } from "../../core/policy/edition.ts";
 import { lintTemplate } from "./template-lint.ts";
 import { printedTests } from "./review/printed-tests.ts";
+import { splitLines } from "../../core/kernel/text.ts";
 
 /** How many unknown variables are reported for one template. */
 const unknownMax = 20;
@@ -297,7 +298,7 @@ function writtenOf(
       const folder = whole.file.slice(0, whole.file.lastIndexOf(`${cratesFolder}/`));
       return createProblem(whole.code, `${folder}${source.path}`, { line, column }, [], complaint);
     }
-    const lines = yaml.split(/\r?\n/u);
+    const lines = splitLines(yaml);
     if (lines[whole.line - 1]?.[whole.column - 1] !== "|") {
       return { ...whole, message: `${whole.message} It is at line ${line}, column ${column} of the content.` };
     }

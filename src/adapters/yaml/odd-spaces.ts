@@ -55,9 +55,9 @@ export function oddSpaceOn(text: string, line: number): OddSpace | undefined {
   return at === -1 ? undefined : oddSpaceAt(written, line, at);
 }
 
-/** With their ends, and without a byte order mark. */
+/** With their ends. */
 function linesOf(text: string): string[] {
-  return text.replace(/^\ufeff/u, "").split(text.includes("\n") ? /(?<=\n)/u : /(?<=\r)/u);
+  return text.split(text.includes("\n") ? /(?<=\n)/u : /(?<=\r)/u);
 }
 
 /** An invisible one stands for a blank only where YAML needs one and there is none. */

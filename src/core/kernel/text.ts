@@ -8,6 +8,11 @@ const unsafe =
   // eslint-disable-next-line no-control-regex -- control characters are what this looks for
   /[\u0000-\u001f\u007f-\u009f\u00ad\u061c\u200b-\u200f\u2028-\u202e\u2060-\u206f\ufeff\ufff9-\ufffb]|\p{Surrogate}/gu;
 
+/** The lines of a text that any system has saved, without their ends. */
+export function splitLines(text: string): string[] {
+  return text.split(/\r\n?|\n/u);
+}
+
 /** The number of characters that are kept of a long text by default. */
 export const shownCharacters = 2_048;
 

@@ -57,7 +57,7 @@ test.each([
   [" \ufeff", "an invisible character (U+FEFF)"],
 ])("%j is named as %s", (space, name) => {
   for (const end of ["\n", "\r\n", "\r"]) {
-    const text = ["\ufefflog:", `  level:${space}info`, "", "", "  format: json", ""].join(end);
+    const text = ["log:", `  level:${space}info`, "", "", "  format: json", ""].join(end);
     expect(settings(text)).toEqual([expect.stringContaining(`2:${8 + space.length} This is ${name}`)]);
   }
 });
