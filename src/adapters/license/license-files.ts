@@ -21,6 +21,7 @@ import { licenseLimitBytes, parsePastedLicense, type License } from "../../core/
 import { loadFile, loadText, makeFolder, openFileMode, saveFile, secretFolderMode } from "../os/files.ts";
 import { Refused, storageRefusal, systemCode } from "../os/refused.ts";
 import { decodeText, notUtf8, undecoded } from "../input/text.ts";
+import { fromMail } from "../input/mail.ts";
 
 /** The facts that installed licenses are judged by. */
 export interface InstalledLicensesOptions {
@@ -124,9 +125,15 @@ export function requireSameAuthority(
 /** The license in a file that somebody saved, or `LICENSE_CORRUPT`. */
 export function parseLicenseFile(bytes: Uint8Array): Outcome<License> {
   const { text, badLine } = decodeText(bytes);
-  const license = parsePastedLicense(text);
+  const license = licenseIn(text);
   if (badLine === null || !license.ok || !license.value.customer.includes(undecoded)) return license;
   return refused({ code: "LICENSE_CORRUPT", message: notUtf8, next: "copy the file again, as the authority made it" });
+}
+
+/** A customer's name may hold `=`, so a license counts as it is written before it counts as mail. */
+function licenseIn(text: string): Outcome<License> {
+  const written = parsePastedLicense(text);
+  return written.ok ? written : parsePastedLicense(fromMail(text));
 }
 
 function licenseNames(folder: string): string[] {
@@ -149,7 +156,9 @@ function readLicense(path: string): Outcome<License> {
 function readAuthority(path: string, signatures: Pick<SignatureScheme, "acceptsKey">): Outcome<string> | undefined {
   const text = readPlain(path, (plain) => loadText(plain, 1_024));
   if (!text.ok) return text;
-  return text.value === undefined ? undefined : parseAuthority(text.value, (key) => signatures.acceptsKey(key));
+  return text.value === undefined
+    ? undefined
+    : parseAuthority(fromMail(text.value), (key) => signatures.acceptsKey(key));
 }
 
 /** Reads a file that is no link; storage errors are returned, so that one bad file hides no other. */

@@ -37,6 +37,7 @@ import { requireSecretMode } from "../os/secrets.ts";
 import { parseLicenseFile } from "./license-files.ts";
 import { parseMoment } from "../input/moment.ts";
 import { lintPath } from "../input/path.ts";
+import { fromMail } from "../input/mail.ts";
 
 /** The parts of the process that the work needs. */
 export interface LicenseTools {
@@ -170,7 +171,7 @@ function readExpiry(text: string, issuedMs: number): number {
 
 function readFingerprint(text: string): MachineFingerprint | null {
   if (text === "any") return null;
-  const direct = findMachineFingerprint(text);
+  const direct = findMachineFingerprint(fromMail(text));
   if (direct !== undefined) return direct;
   const next = "on the server that the license is for, run vigocli license fingerprint";
   if (text.startsWith("vigo-machine-")) {
@@ -182,7 +183,7 @@ function readFingerprint(text: string): MachineFingerprint | null {
     const message = lintPath(text) ?? "This is neither a machine fingerprint nor a file that holds one.";
     throw new Refused({ code: "FINGERPRINT_INVALID", message, value: text, next });
   }
-  const parsed = findMachineFingerprint(content);
+  const parsed = findMachineFingerprint(fromMail(content));
   if (parsed !== undefined) return parsed;
   throw new Refused({
     code: "FINGERPRINT_INVALID",
@@ -199,7 +200,7 @@ function readSecret(path: string): Uint8Array {
     "fetch the key that issued your other licenses. " +
     "If you have no licenses yet, create a key with vigolicense keygen --out FILE";
   if (text === undefined) throw noFile(path, next);
-  return valueOf(parseAuthoritySecret(text), path);
+  return valueOf(parseAuthoritySecret(fromMail(text)), path);
 }
 
 /** The public key in a file that `makeAuthority` gave the text of, in hex. */
@@ -207,7 +208,7 @@ export function readAuthority(path: string, signatures: SignatureScheme): string
   const text = loadText(path, 1_024);
   if (text === undefined) throw noFile(path);
   return valueOf(
-    parseAuthority(text, (key) => signatures.acceptsKey(key)),
+    parseAuthority(fromMail(text), (key) => signatures.acceptsKey(key)),
     path,
   );
 }

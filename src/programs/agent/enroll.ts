@@ -17,6 +17,7 @@ import type { Pin } from "../../core/authors/release.ts";
 import { pinAtEnrollment } from "./authors/pin.ts";
 import { nameToAsk } from "../../core/agent/contact.ts";
 import { isEphemeral, isEphemeralPattern } from "../../core/pattern/ephemeral.ts";
+import { fromMail } from "../../adapters/input/mail.ts";
 
 export const tokenBytesMax = 65_536;
 export const newKeyAdvice = "to become another machine, run vigo enroll --new-key --token TEXT";
@@ -69,7 +70,7 @@ export async function enrollLocked(options: EnrollOptions): Promise<SavedEnrollm
 
 /** Turns the options into the core's settings. Throws `Refused`: TOKEN_CORRUPT, BAD_USAGE. */
 export function settingsOf({ state, hostname, token: text, server }: AskOptions): EnrollmentSettings {
-  const read = decodeToken(text, createEd25519());
+  const read = decodeToken(fromMail(text), createEd25519());
   if (!read.ok) throw new Refused(read.refusal);
   const { token } = read.value;
   const settings = { hostname: "", token, endpoints: endpointsAt(server, read.value.endpoints) };

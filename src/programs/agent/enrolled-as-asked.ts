@@ -16,6 +16,7 @@ import { givesName, settingsOf, type AskOptions } from "./enroll.ts";
 import { isCopy, type Folders } from "./instance.ts";
 import { hostnameOf } from "./options.ts";
 import { placeIn } from "./run.ts";
+import { fromMail } from "../../adapters/input/mail.ts";
 
 const onCopy = "on a copy of that machine, enroll with --new-key";
 
@@ -45,7 +46,7 @@ export function whyNotAsAsked(place: SavedEnrollment, settings: EnrollmentSettin
 
 /** Whoever runs the bootstrap line only to upgrade may give any word for the token, or have deleted its file. */
 function whyNotNamed(place: SavedEnrollment, options: AskOptions): Refusal | null {
-  if (decodeToken(options.token, createEd25519()).ok) return whyNotAsAsked(place, settingsOf(options));
+  if (decodeToken(fromMail(options.token), createEd25519()).ok) return whyNotAsAsked(place, settingsOf(options));
   if (options.token === "" && options.hostname === undefined && isEphemeral(place.receipt.message)) return null;
   const asked = hostnameOf(options.hostname).toLowerCase();
   return asked === place.receipt.message.hostname ? null : otherName(place, asked);

@@ -3,9 +3,10 @@
  * lines of `name: value` or `NAME=value`. No refusal quotes a line, which may be a part of the token.
  */
 import { Refused } from "../../adapters/os/refused.ts";
-import { pastedLines, plainLines, unquoted } from "../../core/kernel/pasted-text.ts";
+import { pastedLines, unquoted } from "../../core/kernel/pasted-text.ts";
 import { pinOf } from "./authors/pin.ts";
 import type { AskOptions } from "./enroll.ts";
+import { fromMail } from "../../adapters/input/mail.ts";
 
 export interface TokenFile extends Pick<AskOptions, "token" | "server" | "hostname" | "authors"> {
   readonly wantsNewKey: boolean;
@@ -45,8 +46,8 @@ const mailedToken = /(?:=3D["']?)?vigot\d+-(?:[\w-]|=\r?\n(?:>+ )*|=(?:20|0A|0D)
 
 /** Only a token is decoded as mail, unless it shows that the whole file is: `AUTHORS=` must not join the next line. */
 function linesOf(text: string): string[] {
-  if (text.match(mailedToken)?.[0].startsWith("=") === true) return pastedLines(text);
-  return plainLines(text.replace(mailedToken, (token) => pastedLines(token).join("\n")));
+  if (text.match(mailedToken)?.[0].startsWith("=") === true) return pastedLines(fromMail(text));
+  return pastedLines(text.replace(mailedToken, fromMail));
 }
 
 function invalid(at: number, fault: string): Refused {

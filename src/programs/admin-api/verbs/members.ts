@@ -15,6 +15,7 @@ import { answer, verb } from "../verb.ts";
 import { bolt, createdBy, cut, dryRun, hex, key, maybe, noInput, rowId, writtenRow } from "./fields.ts";
 import { removedSchema, weakRecoveryKey } from "./recovery.ts";
 import { boundSchema } from "./refusal.ts";
+import { fromMail } from "../../../adapters/input/mail.ts";
 
 const inviteSchema = z
   .object({
@@ -146,7 +147,7 @@ export const memberVerbs = {
       dryRun: z.boolean(),
     }),
     request: ({ code, from, allowAddress, dryRun }) => {
-      const read = decodeBundle(code);
+      const read = decodeBundle(fromMail(code));
       if (!read.ok) return read;
       const refusal = joinUrlRefusal(from, allowAddress);
       if (refusal !== null) return refused(refusal);

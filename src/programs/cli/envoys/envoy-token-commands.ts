@@ -43,6 +43,7 @@ import { askForSecret, noteShortName } from "../access/secret-output.ts";
 import { globOfToken, isEphemeralPattern, withoutTag } from "../../../core/pattern/ephemeral.ts";
 import { bannedText, noteUnenforced } from "./envoy-ban.ts";
 import { usualGroupCount } from "../../../core/protocol/ephemeral.ts";
+import { fromMail } from "../../../adapters/input/mail.ts";
 
 export interface Outputs {
   readonly "envoys token create": Mutation<"token-create", "voucher" | "doors" | "token" | "lines">;
@@ -278,7 +279,7 @@ async function patternToBan(session: Session, asked: VerbInput<"token-revoke">):
 }
 
 function tokenIn(text: string): SignedEnrollmentToken {
-  const read = decodeToken(text, createEd25519());
+  const read = decodeToken(fromMail(text), createEd25519());
   if (!read.ok) throw new Refused(read.refusal);
   return read.value.token;
 }

@@ -15,6 +15,7 @@ import type { CliHost } from "../host.ts";
 import type { Answer, Session } from "../session.ts";
 import { confirmRemoval } from "../journal/what-goes.ts";
 import { fileInput } from "../bounded-input.ts";
+import { fromMail } from "../../../adapters/input/mail.ts";
 
 export interface RecoveryKey extends Signer {
   /** The secret half, 64 hex digits. */
@@ -30,7 +31,7 @@ export function loadRecoveryKey(file: string, { workingFolder }: CliHost): Recov
   const value = resolve(workingFolder, file);
   const next = "specify the file written by `vigocli spanner init` or `vigocli spanner recovery replace`";
   requireSecretMode(value);
-  const text = fileInput(value, 65_536, next).toLowerCase();
+  const text = fromMail(fileInput(value, 65_536, next)).toLowerCase();
   // The file may be the whole output of `spanner init`, which has other keys too; then the label finds this one.
   const seed = digitsAfter("recovery key:", 64, text) ?? unquoted(text);
   if (/^[0-9a-f]{64}$/u.test(seed)) return makeRecoveryKey(seed);

@@ -12,6 +12,7 @@ import { run } from "../../../support/cli-world.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 import { loadRecoveryKey, makeRecoveryKey } from "../../../../src/programs/cli/members/recovery-key.ts";
 import type { CliHost } from "../../../../src/programs/cli/host.ts";
+import { fromMail } from "../../../../src/adapters/input/mail.ts";
 
 const wrapped = (text: string, end = "\n"): string => text.replace(/.{60}/gu, `$&${end}`);
 const ways = Object.entries<(text: string) => string>({
@@ -22,6 +23,7 @@ const ways = Object.entries<(text: string) => string>({
   "a reply": (text) => wrapped(text).replace(/^/gmu, "> > "),
   "a mail": (text) => `$ cat it.txt\nHere it is: ${wrapped(text)}bye\n-- \nAda, ada@example.com\n`,
   "quoted-printable": (text) => wrapped(text.replaceAll("ü", "=C3=BC"), "=\r\n"),
+  "a reply in quoted-printable": (text) => wrapped(text.replaceAll("ü", "=C3=BC"), "=\r\n").replaceAll("\n", "\n> "),
   "invisible characters": (text) => text.replace(/.{9}/gu, "$&\u200b\u00ad"),
 });
 
@@ -35,10 +37,16 @@ const file = licenseFile({ ...terms, tier: "commercial" }, key, content.slice(0,
 const license = Buffer.from(file).toString();
 
 test.each(ways)("invite, authority, fingerprint and license survive %s", (_name, way) => {
-  expect(fromCheckedText(kind, way(`${invite}\n`))).toEqual(content);
-  expect(parseAuthority(way(authorityText(key)), () => true)).toEqual({ ok: true, value: toHex(key) });
-  expect(findMachineFingerprint(way(`${machine}\n`))).toBe(machine);
+  expect(fromCheckedText(kind, fromMail(way(`${invite}\n`)))).toEqual(content);
+  expect(parseAuthority(fromMail(way(authorityText(key))), () => true)).toEqual({ ok: true, value: toHex(key) });
+  expect(findMachineFingerprint(fromMail(way(`${machine}\n`)))).toBe(machine);
   expect(parseLicenseFile(Buffer.from(way(license)))).toMatchObject({ value: { file } });
+});
+
+test("a customer's name that looks like quoted-printable stays as it is", () => {
+  const own = licenseFile({ ...terms, customer: "E=42 Ltd=", tier: "commercial" }, key, content.slice(0, 64));
+  const saved = Buffer.from(own).toString().replaceAll("\n", "\r\n");
+  expect(parseLicenseFile(Buffer.from(saved))).toMatchObject({ value: { file: own } });
 });
 
 test("the checksum decides about dashes, and nobody chooses between two texts", () => {
@@ -59,9 +67,13 @@ test("a login takes the pin as curl does, and a token in quotes and UTF-16", asy
   expect(targets[0]).toMatchObject({ server: "https://bolt.test:8443", trust: { pin: toHex(key) }, token: "secret" });
 });
 
-test("a recovery key is read in quotes, and from what init printed", () => {
+test("a recovery key is read in quotes, from a mail, and from what init printed", () => {
   const workingFolder = tempFolder();
-  for (const text of [`"${toHex(key)}" \r\n`, `genesis:      ${"ab".repeat(32)}\nrecovery key: ${toHex(key)}\n`]) {
+  for (const text of [
+    `"${toHex(key)}" \r\n`,
+    wrapped(toHex(key), "=\r\n"),
+    `genesis:      ${"ab".repeat(32)}\nrecovery key: ${toHex(key)}\n`,
+  ]) {
     writeFileSync(join(workingFolder, "key"), text, { mode: 0o600 });
     expect(loadRecoveryKey("key", { workingFolder } as CliHost).id).toBe(makeRecoveryKey(toHex(key)).id);
   }
