@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { Option, type Command } from "commander";
-import { decodeText } from "../../src/adapters/input/text.ts";
+import { faultRefusal, decodeText } from "../../src/adapters/input/text.ts";
 import { countText } from "../../src/adapters/wording/amount-text.ts";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
 import { readYaml } from "../../src/adapters/yaml/read-yaml.ts";
@@ -270,11 +270,9 @@ function seedsOf({ seed, seeds, minutes: budget }: FuzzOptions): Interval {
 
 function replayHistory(file: string, options: FuzzOptions): void {
   if (!canWriteAll([options.junit])) return;
-  const read = readYaml(decodeText(readFileSync(file)).text, {
-    file,
-    schema: historyFileSchema,
-    code: "SCENARIO_INVALID",
-  });
+  const written = decodeText(readFileSync(file));
+  if (typeof written !== "string") return refuse(faultRefusal(written, file));
+  const read = readYaml(written, { file, schema: historyFileSchema, code: "SCENARIO_INVALID" });
   if (!read.ok) {
     for (const problem of read.problems) process.stderr.write(`${problemText(problem)}\n`);
     process.exitCode = 2;

@@ -106,12 +106,14 @@ function askVigocli(command: readonly string[], { server, config, dataDir }: Imp
 
 function readText(file: string, option: "status" | "envoys"): string | null {
   try {
-    return decodeText(readFileSync(file === "-" ? 0 : file)).text;
+    const text = decodeText(readFileSync(file === "-" ? 0 : file));
+    if (typeof text === "string") return text;
+    refuse("TEXT_INVALID", `Line ${text.line} of the ${option} has ${text.cause}.`, "save it as UTF-8");
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
     refuse("FILE_UNREADABLE", `The ${option} cannot be read: ${why}.`, `vigosim import --${option} FILE`);
-    return null;
   }
+  return null;
 }
 
 /** JSON is YAML too, and its reader names the line of a mistake. */

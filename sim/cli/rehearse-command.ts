@@ -1,9 +1,8 @@
 /** `vigosim rehearse`: plays the rollout of one's own policy on one's own spanner, as a good and as a bad version. */
-import { readFileSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { parse } from "yaml";
-import { decodeText } from "../../src/adapters/input/text.ts";
 import { problemText, warningText, type Problem } from "../../src/adapters/yaml/problem.ts";
 import { durationText } from "../../src/adapters/yaml/units.ts";
 import { refused, done, type Outcome } from "../../src/core/kernel/refusal.ts";
@@ -147,7 +146,7 @@ function stageOf(file: string, { stacks, base, after, envoys, seed }: RehearseOp
   return {
     file: resolve(file),
     // The file has just been loaded, so it has steps.
-    written: parse(decodeText(readFileSync(file)).text) as Stage["written"],
+    written: parse(files[0]?.text ?? "") as Stage["written"],
     spanner,
     stacks: resolve(stacks),
     base: base === undefined ? undefined : resolve(base),

@@ -6,13 +6,13 @@ import { required } from "../../src/core/kernel/assert.ts";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import { filesFolder } from "../../src/core/policy/kinds/files.ts";
 import { cratesFolder } from "../../src/core/policy/validity.ts";
-import type { Problem } from "../../src/adapters/yaml/problem.ts";
+import { textProblem, type Problem } from "../../src/adapters/yaml/problem.ts";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
 import { contentText } from "../scenario/content-text.ts";
 import { overridden } from "../scenario/overrides.ts";
 import type { Scenario } from "../scenario/grammar.ts";
 import { loadScenario, scenarioContent, type ScenarioCheck } from "../scenario/load.ts";
-import { decodeText, notUtf8, undecoded } from "../../src/adapters/input/text.ts";
+import { decodeText } from "../../src/adapters/input/text.ts";
 import { lintRange } from "../../src/core/pattern/number-range.ts";
 
 export interface ScenarioFile {
@@ -54,12 +54,13 @@ export function openScenarios(paths: readonly string[], check?: ScenarioCheck): 
   const files: ScenarioFile[] = [];
   const problems: Problem[] = [];
   for (const file of paths.flatMap((path) => below(orShipped(path), problems))) {
-    const { text, badLine } = decodeText(readFileSync(file));
+    const text = decodeText(readFileSync(file));
+    if (typeof text !== "string") {
+      problems.push(textProblem("SCENARIO_INVALID", file, text));
+      continue;
+    }
     const loaded = loadScenario(text, file, check);
-    // Bytes that are not UTF-8 do no harm in a comment.
-    const isGarbled = badLine !== null && JSON.stringify(loaded).includes(undecoded);
-    if (isGarbled) refused(file, notUtf8, problems, badLine);
-    else if (loaded.ok) files.push({ file, text, scenario: loaded.scenario, warnings: loaded.warnings });
+    if (loaded.ok) files.push({ file, text, scenario: loaded.scenario, warnings: loaded.warnings });
     else problems.push(...loaded.problems);
   }
   return { files, problems };
@@ -131,8 +132,8 @@ function readable(path: string, stat: Stats, problems: Problem[]): string[] {
   return refused(path, `The file has ${stat.size} bytes; at most ${fileBytesMax} are read.`, problems);
 }
 
-function refused(path: string, message: string, problems: Problem[], line = 1): string[] {
+function refused(path: string, message: string, problems: Problem[]): string[] {
   const code = message.startsWith("There is no") ? "SCENARIO_MISSING" : "SCENARIO_INVALID";
-  problems.push({ code, file: sanitizeForTerminal(path, 300), line, column: 1, path: "", message });
+  problems.push({ code, file: sanitizeForTerminal(path, 300), line: 1, column: 1, path: "", message });
   return [];
 }

@@ -2,11 +2,12 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
-import type { Problem } from "../../src/adapters/yaml/problem.ts";
+import { textProblem, type Problem } from "../../src/adapters/yaml/problem.ts";
 import { readYaml } from "../../src/adapters/yaml/read-yaml.ts";
 import { topicOf } from "../campaign/shard.ts";
 import { allTopics, topics, type Topic } from "../fuzz/topics.ts";
 import { name } from "../scenario/fields.ts";
+import { decodeText, type TextFault } from "../../src/adapters/input/text.ts";
 
 /** The path of the shipped catalog, relative to the top of a checkout. */
 export const shippedCatalog = "sim/mutants/catalog.yaml";
@@ -47,8 +48,9 @@ export interface Mutant {
 export function readCatalog(
   file: string,
   root: string,
-  text: string = readFileSync(file, "utf8"),
+  text: string | TextFault = decodeText(readFileSync(file)),
 ): { readonly mutants: readonly Mutant[]; readonly problems: readonly Problem[] } {
+  if (typeof text !== "string") return { mutants: [], problems: [textProblem("MUTANT_INVALID", file, text)] };
   const read = readYaml(text, { file, schema, code: "MUTANT_INVALID" });
   if (!read.ok) return { mutants: [], problems: read.problems };
   const problems: Problem[] = [];

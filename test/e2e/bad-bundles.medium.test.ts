@@ -94,7 +94,8 @@ test("AD-5 T5 a closed port is named, and text that is no whole bundle is BUNDLE
   const east = server("east");
   const west = server("west");
   const code = await invite(east);
-  const closed = await joinWith(west, code, "--from", "127.0.0.1:1");
+  const mailed = code.replace(/.{75}/gu, "$&=\r\n");
+  const closed = await joinWith(west, mailed, "--from", "127.0.0.1:1");
   expect(closed.err).toMatch(/Cannot reach https:\/\/127.0.0.1:1 \(connection refused.*still valid/u);
   const middle = Math.floor(code.length / 2);
   const other = code[middle] === "A" ? "B" : "A";
@@ -107,12 +108,12 @@ test("AD-5 T5 a closed port is named, and text that is no whole bundle is BUNDLE
     version: code.replace("vigo1-", "vigo9-"),
     steering: `\u001b[2J\u0007\u009b31m${code.slice(1)}`,
     reversed: `${code.slice(0, 20)}\u202e${code.slice(21)}`,
-    zeros: `${code.slice(0, 20)}\0${code.slice(20)}`,
     empty: "",
-    random: Buffer.from(Uint8Array.from({ length: 500 }, (_, at) => (at * 97 + 13) % 256)).toString("latin1"),
+    random: Buffer.from(Uint8Array.from({ length: 500 }, (_, at) => ((at * 97 + 13) % 255) + 1)).toString("latin1"),
     long: "vigo1-".padEnd(12_000, "A"),
   };
   for (const text of Object.values(corrupt)) expectRefused(await joinWith(west, text), "BUNDLE_CORRUPT", 2);
+  expectRefused(await joinWith(west, `${code.slice(0, 20)}\0${code.slice(20)}`), "TEXT_INVALID", 2);
   expectRefused(await joinWith(west, "x".repeat(100_000)), "INPUT_TOO_LARGE", 2);
   await expectUntouched(east, west, ["expired", "open", "void"]);
 });

@@ -38,7 +38,8 @@ test("an agent that gives up ends, although nobody has answered its attempt to c
   const terms = { issuer: signer.id, pattern: "*", count: 1, expiresMs: Date.now() + 3_600_000 };
   const token = signEnrollmentToken({ ...terms, genesis: "1a".repeat(32) as RowId, nonce: new Uint8Array(16) }, signer);
   const endpoint = { bolt: signer.id, addresses: [`127.0.0.1:${await silentPort()}`], tlsPin: "ab".repeat(32) };
-  const text = encodeToken({ token, endpoints: [endpoint] });
+  // A token that quoted-printable mail has wrapped gets as far as any other.
+  const text = encodeToken({ token, endpoints: [endpoint] }).replace(/.{75}/gu, "$&=\r\n");
   const args = ["enrol", "--token", text, "--hostname", "web1.example.com", "--timeout", "1s", "--root", tempFolder()];
   const ended = await new Promise((resolve) => {
     const options = { timeout: hangsMs };

@@ -96,7 +96,7 @@ test("TI-20 an installation gets the packages that cannot be joined into the pro
 });
 
 /** They ask for a newer Node than they need; loaded only by `inject` of fastify, which nobody calls here. */
-const boasting = ["cookie"];
+const boasting = ["light-my-request/node_modules/cookie"];
 
 test("TI-20 the versions of Node that package.json names are versions that every package runs on", () => {
   const { packages } = load<{ readonly packages: Readonly<Record<string, Locked>> }>("package-lock.json");

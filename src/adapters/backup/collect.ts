@@ -5,12 +5,12 @@ import { softwareVersion } from "../../core/kernel/software-version.ts";
 import { listenText } from "../config/listen.ts";
 import type { ServerConfig } from "../config/server-config.ts";
 import { chunksOf } from "../os/file-chunks.ts";
-import { loadText } from "../os/files.ts";
 import { findUser } from "../os/group-members.ts";
 import { NotPlain, openPlainFile } from "../os/plain-file.ts";
 import { Refused, storageRefusal, systemCode } from "../os/refused.ts";
 import { parts, tlsNames, writeArchive, type Entry, type Manifest } from "./archive.ts";
 import { lossFiles } from "./losses.ts";
+import { loadUserText } from "../os/user-text.ts";
 
 const configBytes = 1_048_576;
 /** The paths in `db/` that are backed up; the rest there is temporary. */
@@ -29,7 +29,7 @@ export function collect(config: ServerConfig, databaseFolder: string, nowMs: num
 
 function manifestOf(config: ServerConfig, createdMs: number): Manifest {
   const { name, file, hostname, apiListen, advertise } = config;
-  const text = file === null ? "" : loadText(file, configBytes);
+  const text = file === null ? "" : loadUserText(file, configBytes);
   if (text === undefined) {
     const message = "The server.yaml that this server was started with is gone.";
     throw new Refused({ code: "BACKUP_FAILED", message, value: file ?? "", next: "put it back, then try again" });

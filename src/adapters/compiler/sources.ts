@@ -12,7 +12,7 @@ import { cratesFolder, linesPath, policyFolders } from "../../core/policy/validi
 import { createProblem, type Problem } from "../yaml/problem.ts";
 import { isPolicyPath, isVgoName, misnamedFile, misplacedFolder, notPlain, type NearMiss } from "./layout.ts";
 import { readWithDigest } from "./pull.ts";
-import { decodeText, notUtf8 } from "../input/text.ts";
+import { decodeText, faultText } from "../input/text.ts";
 import { filesFolder } from "../../core/policy/kinds/files.ts";
 
 /** The advice for a policy that is too large as a whole. */
@@ -118,8 +118,8 @@ function readSource(path: string, limitBytes: number): Reading {
     const { size } = lstatSync(path);
     if (size > limitBytes)
       return { trouble: `The files together have more than ${policyLimits.bytes} bytes. ${smallerPolicy}` };
-    const { text, badLine } = decodeText(readFileSync(path));
-    return badLine === null ? { text, size } : { trouble: notUtf8, line: badLine };
+    const text = decodeText(readFileSync(path));
+    return typeof text === "string" ? { text, size } : { trouble: faultText(text), line: text.line };
   } catch (caught) {
     return { trouble: troubleOf(caught) };
   }

@@ -2,10 +2,10 @@
 import { X509Certificate } from "node:crypto";
 import { resolve } from "node:path";
 import type { Refusal } from "../../core/kernel/refusal.ts";
-import { loadText } from "../os/files.ts";
 import { Refused } from "../os/refused.ts";
 import { inspectSecret } from "../os/secrets.ts";
 import type { SignInSettings } from "./sign-in.ts";
+import { loadUserText } from "../os/user-text.ts";
 
 /** `owner` is the server's user; this process's unless given. Throws `Refused`. */
 export function loadClientSecret(dataDir: string, file: string, owner?: number): string {
@@ -51,7 +51,7 @@ export function signInFileRefusals(
 }
 
 function textOf(setting: string, path: string): string {
-  const text = loadText(path, 4 * 1_024 * 1_024)?.trim() ?? "";
+  const text = loadUserText(path, 4 * 1_024 * 1_024)?.trim() ?? "";
   if (text !== "") return text;
   const message = `A ${setting} of sign_in in server.yaml is missing or empty.`;
   throw new Refused({ code: "FILE_MISSING", message, value: path, next: `create ${path} on the server` });

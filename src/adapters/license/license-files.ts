@@ -18,9 +18,9 @@ import {
   type LicenseVerdict,
 } from "../../core/rooms/license/license-checks.ts";
 import { licenseLimitBytes, parsePastedLicense, type License } from "../../core/rooms/license/terms.ts";
-import { loadFile, loadText, makeFolder, openFileMode, saveFile, secretFolderMode } from "../os/files.ts";
+import { loadText, makeFolder, openFileMode, saveFile, secretFolderMode } from "../os/files.ts";
 import { Refused, storageRefusal, systemCode } from "../os/refused.ts";
-import { decodeText, notUtf8, undecoded } from "../input/text.ts";
+import { decodeText } from "../input/text.ts";
 import { fromMail } from "../input/mail.ts";
 
 /** The facts that installed licenses are judged by. */
@@ -124,10 +124,10 @@ export function requireSameAuthority(
 
 /** The license in a file that somebody saved, or `LICENSE_CORRUPT`. */
 export function parseLicenseFile(bytes: Uint8Array): Outcome<License> {
-  const { text, badLine } = decodeText(bytes);
-  const license = licenseIn(text);
-  if (badLine === null || !license.ok || !license.value.customer.includes(undecoded)) return license;
-  return refused({ code: "LICENSE_CORRUPT", message: notUtf8, next: "copy the file again, as the authority made it" });
+  const text = decodeText(bytes);
+  if (typeof text === "string") return licenseIn(text);
+  const message = `Line ${text.line} of the license has ${text.cause}.`;
+  return refused({ code: "LICENSE_CORRUPT", message, next: "copy the file again, as the authority made it" });
 }
 
 /** A customer's name may hold `=`, so a license counts as it is written before it counts as mail. */
@@ -148,9 +148,9 @@ function licenseNames(folder: string): string[] {
 }
 
 function readLicense(path: string): Outcome<License> {
-  const bytes = readPlain(path, (plain) => loadFile(plain, licenseLimitBytes));
-  if (!bytes.ok) return bytes;
-  return bytes.value === undefined ? refused(gone(path)) : parseLicenseFile(bytes.value);
+  const text = readPlain(path, (plain) => loadText(plain, licenseLimitBytes));
+  if (!text.ok) return text;
+  return text.value === undefined ? refused(gone(path)) : licenseIn(text.value);
 }
 
 function readAuthority(path: string, signatures: Pick<SignatureScheme, "acceptsKey">): Outcome<string> | undefined {

@@ -31,13 +31,14 @@ import {
 } from "../../core/rooms/license/terms.ts";
 import { findMachineFingerprint, type MachineFingerprint } from "../../core/rooms/license/machine.ts";
 import { parseDuration } from "../yaml/units.ts";
-import { loadFile, loadText, openFileMode, secretFileMode, syncFolder, writeAll } from "../os/files.ts";
+import { loadFile, openFileMode, secretFileMode, syncFolder, writeAll } from "../os/files.ts";
 import { Refused, storageRefusal, systemCode } from "../os/refused.ts";
 import { requireSecretMode } from "../os/secrets.ts";
 import { parseLicenseFile } from "./license-files.ts";
 import { parseMoment } from "../input/moment.ts";
 import { lintPath } from "../input/path.ts";
 import { fromMail } from "../input/mail.ts";
+import { loadUserText } from "../os/user-text.ts";
 
 /** The parts of the process that the work needs. */
 export interface LicenseTools {
@@ -178,7 +179,7 @@ function readFingerprint(text: string): MachineFingerprint | null {
     const message = "This is not a machine fingerprint; a part of it is missing or was changed.";
     throw new Refused({ code: "FINGERPRINT_INVALID", message, value: text, next });
   }
-  const content = loadText(text, 4_096);
+  const content = loadUserText(text, 4_096);
   if (content === undefined) {
     const message = lintPath(text) ?? "This is neither a machine fingerprint nor a file that holds one.";
     throw new Refused({ code: "FINGERPRINT_INVALID", message, value: text, next });
@@ -195,7 +196,7 @@ function readFingerprint(text: string): MachineFingerprint | null {
 
 function readSecret(path: string): Uint8Array {
   requireSecretMode(path);
-  const text = loadText(path, 1_024);
+  const text = loadUserText(path, 1_024);
   const next =
     "fetch the key that issued your other licenses. " +
     "If you have no licenses yet, create a key with vigolicense keygen --out FILE";
@@ -205,7 +206,7 @@ function readSecret(path: string): Uint8Array {
 
 /** The public key in a file that `makeAuthority` gave the text of, in hex. */
 export function readAuthority(path: string, signatures: SignatureScheme): string {
-  const text = loadText(path, 1_024);
+  const text = loadUserText(path, 1_024);
   if (text === undefined) throw noFile(path);
   return valueOf(
     parseAuthority(fromMail(text), (key) => signatures.acceptsKey(key)),

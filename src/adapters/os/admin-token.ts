@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { toHex } from "../../core/kernel/hex.ts";
 import { loadText, saveFile, secretFileMode, type StatusCheck } from "./files.ts";
 import { quoted } from "../../core/kernel/text.ts";
-import { decodeText } from "../input/text.ts";
+import { storedText } from "../input/text.ts";
 import { Refused } from "./refused.ts";
 import { openSecretFile } from "./secrets.ts";
 
@@ -18,7 +18,7 @@ export function adminTokenPath(dataDir: string): string {
 export function openAdminToken(dataDir: string): string {
   const path = adminTokenPath(dataDir);
   const bytes = openSecretFile(path, drawTokenLine);
-  return requireValidToken(decodeText(bytes).text, path);
+  return requireValidToken(storedText(bytes), path);
 }
 
 /** Replaces the stored token. Throws `Refused` of storage; then the old token stays valid. */

@@ -28,7 +28,7 @@ import {
 } from "node:fs";
 import { dirname, join, basename } from "node:path";
 import { quoted } from "../../core/kernel/text.ts";
-import { decodeText } from "../input/text.ts";
+import { storedText } from "../input/text.ts";
 import { Refused, storageRefusal, systemCode } from "./refused.ts";
 
 /** Modes of what only this server may read. */
@@ -114,10 +114,10 @@ export function loadFile(path: string, limitBytes: number, check?: StatusCheck):
   }
 }
 
-/** As `loadFile`, as text. */
+/** As `loadFile`, as the text of a file that Vigo or the system keeps. People's files go through `loadUserText`. */
 export function loadText(path: string, limitBytes: number, check?: StatusCheck): string | undefined {
   const bytes = loadFile(path, limitBytes, check);
-  return bytes === undefined ? undefined : decodeText(bytes).text;
+  return bytes === undefined ? undefined : storedText(bytes);
 }
 
 const hashedAtOnce = 65_536;

@@ -4,6 +4,7 @@
  */
 import type { Refusal, RefusalCode } from "../../core/kernel/refusal.ts";
 import { escapeUnsafe, sanitizeForTerminal } from "../../core/kernel/text.ts";
+import { faultText, type TextFault } from "../input/text.ts";
 
 /** Keys and list positions from the top of a file to a value. */
 export type Path = readonly (string | number)[];
@@ -125,4 +126,9 @@ export function valueText(value: unknown): string {
 function shortened(value: unknown): unknown {
   if (Array.isArray(value)) return value.slice(0, shownValueCharacters);
   return typeof value === "bigint" ? String(value) : value;
+}
+
+/** The problem of a file that is no text. */
+export function textProblem(code: RefusalCode, file: string, fault: TextFault): Problem {
+  return createProblem(code, file, { line: fault.line, column: 1 }, [], { message: faultText(fault) });
 }

@@ -22,7 +22,6 @@ import {
   type YAMLMap,
 } from "yaml";
 import { Bug } from "../../core/kernel/assert.ts";
-import { notUtf8 } from "../input/text.ts";
 import { readCommonYaml } from "./common-yaml.ts";
 import type { Complaint, Path, Position } from "./problem.ts";
 
@@ -194,7 +193,6 @@ class YamlReader {
     this.#lines.addNewLine(0);
     const control = controlCharacter.exec(this.#text);
     this.#countLines();
-    if (control?.[0] === "\0" && control.index < 3) this.#stop(notUtf8, 0);
     if (control !== null) this.#stop("This control character is not allowed in a file.", control.index, control[0]);
     const composer = new Composer({
       version: "1.2",

@@ -20,6 +20,7 @@ import type { RunOptions } from "./run.ts";
 import { tokenFileName, type StateDir } from "./state-dir.ts";
 import { parseTokenFile } from "./token-file.ts";
 import { watchFiles } from "./watch-files.ts";
+import { loadUserText } from "../../adapters/os/user-text.ts";
 
 /** Within an attempt the core tries again by itself, until a bolt refuses. */
 const attemptMs = { once: 60_000, service: 3_600_000 };
@@ -81,7 +82,7 @@ function closeNewFolder({ folder }: StateDir): void {
 /** False if the file was replaced meanwhile. */
 async function attempt(options: RunOptions, signal: AbortSignal, contact: ContactRecorder): Promise<boolean> {
   const { state, log, openConnections } = options;
-  const text = loadText(state.tokenFile, tokenBytesMax);
+  const text = loadUserText(state.tokenFile, tokenBytesMax);
   if (text !== undefined) {
     log.info("enrolling from the token file", { file: state.tokenFile });
     const { wantsNewKey, ...told } = parseTokenFile(text);
@@ -99,7 +100,7 @@ async function attempt(options: RunOptions, signal: AbortSignal, contact: Contac
     noteInstance(options, place);
     contact.onUnserved("it has enrolled, and has not checked in yet");
     log.info("enrolled", { hostname: place.receipt.message.hostname });
-    if (loadText(state.tokenFile, tokenBytesMax) !== text) return false;
+    if (loadUserText(state.tokenFile, tokenBytesMax) !== text) return false;
   }
   try {
     if (text !== undefined) removeFile(state.tokenFile);

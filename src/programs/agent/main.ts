@@ -7,9 +7,7 @@ import type { Refusal } from "../../core/kernel/refusal.ts";
 import { quoted, sanitizeForTerminal } from "../../core/kernel/text.ts";
 import { connectMs } from "../../core/agent/delays.ts";
 import { createLoggers, type Log, type LogLevel } from "../../adapters/os/log.ts";
-import { loadText } from "../../adapters/os/files.ts";
 import { Refused } from "../../adapters/os/refused.ts";
-import { decodeText } from "../../adapters/input/text.ts";
 import type { Connections, ConnectionOptions } from "./running-agent.ts";
 import { enroll, tokenBytesMax, type AskOptions } from "./enroll.ts";
 import {
@@ -29,6 +27,7 @@ import { pinOf, savePin } from "./authors/pin.ts";
 import type { HoldFlags } from "./hold-command.ts";
 import { addApply } from "./apply-options.ts";
 import { createProgram, runCommand, runProgram } from "./program.ts";
+import { userText, loadUserText } from "../../adapters/os/user-text.ts";
 
 interface EnrollFlags extends CommonFlags {
   readonly server?: string;
@@ -305,13 +304,13 @@ async function readToken({ token, tokenFile }: EnrollFlags): Promise<string> {
   if (token !== undefined && tokenFile === undefined) return token;
   if (tokenFile === undefined || token !== undefined)
     throw badUsage("This needs --token or --token-file; vigocli envoys token create makes one.", "");
-  if (tokenFile !== "-") return loadText(tokenFile, tokenBytesMax) ?? fileMissing(tokenFile);
+  if (tokenFile !== "-") return loadUserText(tokenFile, tokenBytesMax) ?? fileMissing(tokenFile);
   let read = Buffer.alloc(0);
   for await (const part of process.stdin as AsyncIterable<Buffer>) {
     read = Buffer.concat([read, part]);
     if (read.length > tokenBytesMax) break;
   }
-  return decodeText(read).text;
+  return userText(read, "stdin");
 }
 
 function fileMissing(path: string): never {

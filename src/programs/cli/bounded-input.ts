@@ -1,13 +1,16 @@
 /** Reads stdin or a named file up to a limit: an endless pipe ends in a refusal instead of filling the memory. */
 import { Refused, storageRefusal } from "../../adapters/os/refused.ts";
-import { decodeText } from "../../adapters/input/text.ts";
-import { loadText } from "../../adapters/os/files.ts";
+import { userText, loadUserText } from "../../adapters/os/user-text.ts";
 
 /**
  * All of the input as text. Throws `Refused`: INPUT_TOO_LARGE once there are more bytes, then no more are read;
- * and the codes of storage.
+ * TEXT_INVALID; and the codes of storage.
  */
-export async function boundedInput(input: AsyncIterable<Uint8Array>, limitBytes: number): Promise<string> {
+export async function boundedInput(
+  input: AsyncIterable<Uint8Array>,
+  limitBytes: number,
+  source = "stdin",
+): Promise<string> {
   const chunks: Uint8Array[] = [];
   let bytes = 0;
   try {
@@ -17,14 +20,14 @@ export async function boundedInput(input: AsyncIterable<Uint8Array>, limitBytes:
       chunks.push(chunk);
     }
   } catch (caught) {
-    throw caught instanceof Refused ? caught : storageRefusal("stdin", caught);
+    throw caught instanceof Refused ? caught : storageRefusal(source, caught);
   }
-  return decodeText(Buffer.concat(chunks)).text;
+  return userText(Buffer.concat(chunks), source);
 }
 
-/** The text of a file that the user named. Throws `Refused`: FILE_MISSING with `next`, and the codes of storage. */
+/** The text of a file that the user named. Throws `Refused`: FILE_MISSING with `next`, and as `loadUserText`. */
 export function fileInput(path: string, limitBytes: number, next: string): string {
-  const text = loadText(path, limitBytes);
+  const text = loadUserText(path, limitBytes);
   if (text !== undefined) return text;
   throw new Refused({ code: "FILE_MISSING", message: "There is no such file.", value: path, next });
 }

@@ -20,6 +20,7 @@ import { installLicense } from "../../adapters/license/license-files.ts";
 import { pinOf } from "../../adapters/crypto/pin.ts";
 import { issueLicense, makeAuthority, type IssueOptions } from "../../adapters/license/license-work.ts";
 import { fingerprintOf, openConfiguredTls } from "../server/server-context.ts";
+import { loadUserText } from "../../adapters/os/user-text.ts";
 
 /** How trial servers are made. */
 export interface TrialOptions {
@@ -203,7 +204,7 @@ ${options.remotePublish === true ? "policy: {remote_publish: true}\n" : ""}`;
 
 /** The settings of a trial server. */
 export function readConfig(file: string): ServerConfig {
-  const readText = (path: string): string | undefined => loadText(path, configBytes);
+  const readText = (path: string): string | undefined => loadUserText(path, configBytes);
   const sources = { option: file, environment: {}, workingFolder: dirname(file), hostname: hostname(), readText };
   const read = loadServerConfig(sources);
   if (!read.ok) throw new Error(`the trial's own config is wrong: ${read.problems[0]?.message ?? ""}`);

@@ -130,6 +130,7 @@ export const hostErrors = {
     "vigocli doctor; once the disk works, check whether the change was made",
     "storage",
   ],
+  TEXT_INVALID: ["misused", "A file or stdin has bad bytes or a zero character.", "save it as UTF-8"],
   TLS_CA_TOO_LARGE: ["failed", "The CA's certificate is too large to send to peers.", "install a smaller one"],
   TLS_CORRUPT: ["failed", "A certificate or its key is damaged or too weak.", "restore or replace the file"],
   TLS_INCOMPLETE: ["failed", "A certificate or key that TLS needs is missing.", "put the missing file there"],

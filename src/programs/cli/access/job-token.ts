@@ -1,10 +1,10 @@
 /** Gets the identity token of a CI job. A login saves where it comes from, and never the token. */
 import { z } from "zod";
-import { loadText } from "../../../adapters/os/files.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { jsonFields, smallRequest } from "../../../adapters/os/small-request.ts";
 import { unquoted } from "../../../core/kernel/pasted-text.ts";
 import type { CliHost } from "../host.ts";
+import { loadUserText } from "../../../adapters/os/user-text.ts";
 
 export const jobSource = z.union([
   z.strictObject({ from: z.literal("ci"), audience: z.string().optional() }),
@@ -21,7 +21,7 @@ const commandMs = 60_000;
  * then use the token there. Rejects with `Refused`: JOB_TOKEN_MISSING, PROVIDER_UNAVAILABLE and the codes of storage.
  */
 export async function jobToken(source: JobSource, server: string, { environment }: CliHost): Promise<string> {
-  if (source.from === "file") return tokenIn(loadText(source.path, bytesMax), `The file ${source.path}`);
+  if (source.from === "file") return tokenIn(loadUserText(source.path, bytesMax), `The file ${source.path}`);
   if (source.from === "command") {
     // Imported on demand, since every command of vigocli loads this file.
     const { spawnSync } = await import("node:child_process");

@@ -8,6 +8,7 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { parseSshKey, signingKey, type Namespace } from "../../../core/authors/ssh-signature.ts";
 import type { CliHost } from "../host.ts";
 import { quoted, sanitizeForTerminal } from "../../../core/kernel/text.ts";
+import { loadUserText } from "../../../adapters/os/user-text.ts";
 
 export interface OwnKey {
   /** The public key: its type and its base64, as in a .pub file. */
@@ -44,7 +45,7 @@ function keyIn(line: string): string {
 /** The public key for `named`: the path of a .pub file, the path of a private key, or the line of a .pub file. */
 export function publicKeyIn(host: CliHost, named: string): string {
   const path = resolve(host.workingFolder, named);
-  const text = /^(ssh|sk|ecdsa)-\S+ AAAA/u.test(named) ? named : loadText(path, keyBytesMax);
+  const text = /^(ssh|sk|ecdsa)-\S+ AAAA/u.test(named) ? named : loadUserText(path, keyBytesMax);
   if (text === undefined)
     throw new Refused({ code: "FILE_MISSING", message: "There is no such key file.", value: path, next: makeOne });
   const isPrivate = text.includes("PRIVATE KEY-----");

@@ -35,7 +35,8 @@ export async function readPassphrase(
 
 async function saved(session: Session, file: string): Promise<string> {
   try {
-    return await boundedInput(file === "-" ? session.host.input : bytesOf(existingFile(session, file)), inputBytesMax);
+    if (file === "-") return await boundedInput(session.host.input, inputBytesMax);
+    return await boundedInput(bytesOf(existingFile(session, file)), inputBytesMax, file);
   } catch (caught) {
     if (refusalIn(caught).code !== "INPUT_TOO_LARGE") throw caught;
     throw badPassphrase(`The passphrase can have at most ${inputBytesMax} bytes.`);

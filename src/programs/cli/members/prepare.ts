@@ -13,7 +13,6 @@ import { claimsOf, loadLastSeen, overlapsOf } from "../../../adapters/config/las
 import { readServerConfig, type ServerConfig } from "../../../adapters/config/server-config.ts";
 import { givenKeys, withBoltSettings, type BoltSettings } from "../../../adapters/config/spanner-section.ts";
 import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
-import { undecoded } from "../../../adapters/input/text.ts";
 import { installLicense, requireSameAuthority } from "../../../adapters/license/license-files.ts";
 import { saveFile } from "../../../adapters/os/files.ts";
 import { runningServer } from "../../../adapters/os/lockfile.ts";
@@ -222,10 +221,10 @@ function changedFile({ options, host }: Session, config: ServerConfig, settings:
   const { path: named } = findServerConfig(sources);
   const file = realpathSync(named);
   const before = sources.readText(file) ?? "";
-  const text = before.includes(undecoded) ? undefined : withBoltSettings(before, settings);
+  const text = withBoltSettings(before, settings);
   if (text === undefined) {
-    const message = "This file cannot be changed safely: it is not UTF-8, or one of its sections is an alias.";
-    throw new Refused({ code: "CONFIG_INVALID", message, value: file, next: "save it as UTF-8, without aliases" });
+    const message = "This file cannot be changed safely: one of its sections is an alias.";
+    throw new Refused({ code: "CONFIG_INVALID", message, value: file, next: "write it without aliases" });
   }
   const read = readServerConfig(text, config.file, { hostname: host.hostname, folder: dirname(named) });
   const keys = givenKeys(settings);

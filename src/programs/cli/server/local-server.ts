@@ -24,6 +24,7 @@ import type { Target, TlsTarget } from "../../admin-api/client.ts";
 import { localSocketPath, userName } from "../../admin-api/http/local-socket.ts";
 import type { CliHost } from "../host.ts";
 import { serverUrls } from "../access/logins.ts";
+import { loadUserText } from "../../../adapters/os/user-text.ts";
 
 export interface LocalServerOptions {
   readonly server?: string | undefined;
@@ -41,7 +42,7 @@ export function configSources(options: LocalServerOptions, host: CliHost): Confi
     environment: host.environment,
     workingFolder: host.workingFolder,
     hostname: host.hostname,
-    readText: (path) => loadText(path, configLimitBytes),
+    readText: (path) => loadUserText(path, configLimitBytes),
   };
 }
 

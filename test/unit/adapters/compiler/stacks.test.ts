@@ -275,7 +275,7 @@ test("PO-6 T42 only plain files in their two places are read", () => {
   writeFileSync(join(folder, "configcrates", "Loud.vgo"), "");
   const refused = readStacksFolder(folder, "stacks");
   expect(refused.ok ? [] : refused.problems.map(({ file, message }) => `${file}: ${message}`)).toEqual([
-    expect.stringContaining("stacks/configcrates/raw.vgo: This is not text"),
+    expect.stringContaining("stacks/configcrates/raw.vgo: This line has bytes that are not"),
     expect.stringContaining("stacks/rollout.vgo: Neither links"),
     expect.stringContaining("stacks/variables: Neither links"),
   ]);

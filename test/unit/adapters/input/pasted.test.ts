@@ -1,8 +1,8 @@
 /** Invites, licenses and keys after their way through mail, chat and editors. */
-import { writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { parseLicenseFile } from "../../../../src/adapters/license/license-files.ts";
+import { openLicenses, parseLicenseFile } from "../../../../src/adapters/license/license-files.ts";
 import { toHex } from "../../../../src/core/kernel/hex.ts";
 import { authorityText, parseAuthority } from "../../../../src/core/rooms/license/authority.ts";
 import { findMachineFingerprint, machineFingerprint } from "../../../../src/core/rooms/license/machine.ts";
@@ -13,6 +13,7 @@ import { tempFolder } from "../../../support/temp-folder.ts";
 import { loadRecoveryKey, makeRecoveryKey } from "../../../../src/programs/cli/members/recovery-key.ts";
 import type { CliHost } from "../../../../src/programs/cli/host.ts";
 import { fromMail } from "../../../../src/adapters/input/mail.ts";
+import { createEd25519 } from "../../../../src/adapters/crypto/ed25519.ts";
 
 const wrapped = (text: string, end = "\n"): string => text.replace(/.{60}/gu, `$&${end}`);
 const ways = Object.entries<(text: string) => string>({
@@ -47,6 +48,24 @@ test("a customer's name that looks like quoted-printable stays as it is", () => 
   const own = licenseFile({ ...terms, customer: "E=42 Ltd=", tier: "commercial" }, key, content.slice(0, 64));
   const saved = Buffer.from(own).toString().replaceAll("\n", "\r\n");
   expect(parseLicenseFile(Buffer.from(saved))).toMatchObject({ value: { file: own } });
+});
+
+test("a bad byte beside a license is refused with its line, unless the file is installed already", () => {
+  const saved = Buffer.concat([Buffer.from("Hello,\nGrüße\n", "latin1"), file]);
+  expect(parseLicenseFile(saved)).toMatchObject({
+    refusal: { message: "Line 2 of the license has bytes that are not UTF-8." },
+  });
+  const dataDir = tempFolder();
+  mkdirSync(join(dataDir, "license"));
+  writeFileSync(join(dataDir, "license", "a.lic"), saved);
+  const { entries } = openLicenses({
+    dataDir,
+    signatures: createEd25519(),
+    machines: [],
+    nowMs: 0,
+    mode: "standalone",
+  });
+  expect(entries).toMatchObject([{ verdict: { ok: true } }]);
 });
 
 test("the checksum decides about dashes, and nobody chooses between two texts", () => {

@@ -2,13 +2,14 @@
 import { X509Certificate, createPrivateKey } from "node:crypto";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { expect, test } from "vitest";
 import { openScenarios } from "../../../../sim/host/files.ts";
 import { readServerConfig } from "../../../../src/adapters/config/server-config.ts";
 import { openTls } from "../../../../src/adapters/crypto/tls.ts";
 import { parseMoment } from "../../../../src/adapters/input/moment.ts";
 import { lintPath } from "../../../../src/adapters/input/path.ts";
-import { decodeText, notUtf8 } from "../../../../src/adapters/input/text.ts";
+import { decodeText } from "../../../../src/adapters/input/text.ts";
 import { lintRange } from "../../../../src/core/pattern/number-range.ts";
 import { buildRequest } from "../../../../src/programs/admin-api/answer-verb.ts";
 import type { RequestTools } from "../../../../src/programs/admin-api/server-parts.ts";
@@ -17,6 +18,9 @@ import { run, runAt, boltReport, statusReport } from "../../../support/cli-world
 import { tempFolder } from "../../../support/temp-folder.ts";
 import { runChecks } from "../../../../src/adapters/checks/checks.ts";
 import { problemsOf } from "../../../../src/adapters/status/finding.ts";
+import { readCatalog } from "../../../../sim/mutants/catalog.ts";
+import { boundedInput } from "../../../../src/programs/cli/bounded-input.ts";
+import { machineSettings } from "../../../../src/adapters/os/proxy-settings.ts";
 
 async function validate(content: string | Uint8Array, name = "server.yaml"): Promise<string> {
   const workingFolder = tempFolder();
@@ -25,18 +29,53 @@ async function validate(content: string | Uint8Array, name = "server.yaml"): Pro
   return code === 0 ? "valid" : err;
 }
 
-test("UTF-16 of either order is read, and Latin-1 is told with its line", async () => {
-  const text = "server:\r\n  data_dir: /srv/données\r\n";
-  for (const marked of [text, `\ufeff${text}`]) {
-    for (const bytes of [Buffer.from(marked), Buffer.from(marked, "utf16le"), Buffer.from(marked, "utf16le").swap16()])
-      expect(decodeText(bytes)).toEqual({ text, badLine: null });
-  }
-  expect(await validate(Buffer.from(text, "utf16le"))).toBe("valid");
-  expect(await validate(Buffer.from("- match: web1\n", "utf16le"), "envoys.vgo")).toBe("valid");
-  expect(await validate(Buffer.from(text, "latin1"))).toMatch(/^server.yaml:2:.*not text in UTF-8/u);
+const settings = "server:\r\n  data_dir: /srv/données\r\n";
+const wide = (text: string): Buffer => Buffer.from(text, "utf16le");
+const joined = (...parts: readonly (string | Uint8Array)[]): Buffer =>
+  Buffer.concat(parts.map((part) => Buffer.from(part)));
+
+test("the byte order mark names the encoding, and is no part of the text", async () => {
+  const marked = `\ufeff${settings}`;
+  for (const bytes of [Buffer.from(settings), Buffer.from(marked), wide(marked), wide(marked).swap16()])
+    expect(decodeText(bytes)).toBe(settings);
+  expect(await validate(wide(marked))).toBe("valid");
+  expect(await validate(wide("\ufeff- match: web1\n"), "envoys.vgo")).toBe("valid");
+});
+
+test.each([
+  ["Latin-1", Buffer.from(settings, "latin1"), 2, "bytes that are not UTF-8"],
+  [
+    "a bad byte after a true U+FFFD",
+    joined("\ufffd\r\r\n", Uint8Array.of(0xe9), "\n\n"),
+    3,
+    "bytes that are not UTF-8",
+  ],
+  ["a character that is cut off", joined("a\n", Uint8Array.of(0xc3)), 2, "bytes that are not UTF-8"],
+  ["half a pair in UTF-16", wide("\ufeff\u0a0a\n\ud83d\nb"), 2, "bytes that are not UTF-16LE"],
+  ["UTF-16 without a mark", wide(settings), 1, "a zero character"],
+  ["zeros after a crash", joined("a\nb\n", new Uint8Array(9)), 3, "a zero character"],
+])("%s is told with its line", (_name, bytes, line, cause) => {
+  expect(decodeText(bytes)).toEqual({ line, cause: expect.stringContaining(cause) as string });
+});
+
+test("settings, policies, scenarios and tokens are refused for a bad byte, even in a comment", async () => {
+  const comment = Buffer.from("\n# Köln\n", "latin1");
+  const says = "This line has bytes that are not UTF-8; save the file as UTF-8.";
+  expect(await validate(comment)).toMatch(new RegExp(`^server.yaml:2:.*${says}`, "u"));
+  expect(await validate(comment, "envoys.vgo")).toMatch(new RegExp(`envoys.vgo:2:.*${says}`, "u"));
   const file = join(tempFolder(), "s.yaml");
-  writeFileSync(file, "bolts: {count: 1}\nname: Köln\nsteps: []\n", "latin1");
-  expect(openScenarios([file]).problems).toMatchObject([{ line: 2, message: notUtf8 }]);
+  writeFileSync(file, joined("bolts: {count: 1}", comment, "steps: []\n"));
+  expect(openScenarios([file]).problems).toMatchObject([{ code: "SCENARIO_INVALID", line: 2, message: says }]);
+  expect(readCatalog(file, ".").problems).toMatchObject([{ code: "MUTANT_INVALID", line: 2, message: says }]);
+  const { err } = await run(`login https://bolt.test --token-file ${file}`);
+  expect(err).toMatch(/TEXT_INVALID.*Line 2 has bytes that are not UTF-8.*s\.yaml.*save it as UTF-8/su);
+  await expect(boundedInput(Readable.from([comment]), 99)).rejects.toThrow("TEXT_INVALID: Line 2 has bytes");
+});
+
+test("a bad byte in a file of the system does not cost a machine its proxy", () => {
+  const file = join(tempFolder(), "environment");
+  writeFileSync(file, "# Köln\nsome_proxy=http://proxy.test\n\0", "latin1");
+  expect(machineSettings([file])("some_proxy")).toBe("http://proxy.test");
 });
 
 test("a path that no shell expanded is refused before anything is asked, unless it exists", async () => {
@@ -146,7 +185,7 @@ test("an empty section is not given, and any other empty value is told", async (
   expect(await validate("log:\n  level: !important\n")).toMatch(/^server.yaml:2:/u);
 });
 
-test("a TLS file in another form is refused with its cause", async () => {
+test("a TLS file may have any words before its PEM, and one in another form is refused with its cause", async () => {
   const at = join.bind(null, tempFolder());
   const paths = { certFile: at("cert"), keyFile: at("key"), caFile: at("ca"), caKeyFile: at("ca_key") };
   const open = (): ReturnType<typeof openTls> => openTls(paths, { hostname: "a.test", sans: [], nowMs: Date.now() });
@@ -158,6 +197,8 @@ test("a TLS file in another form is refused with its cause", async () => {
     [paths.certFile, new X509Certificate(certPem).raw, "certificate is in DER"],
     [paths.certFile, `${caPem}\n${certPem}`, "own certificate comes first"],
   ] as const;
+  writeFileSync(paths.certFile, `friendlyName: Köln\n${certPem}`, "latin1");
+  expect((await open()).certPem).toContain(certPem);
   rmSync(paths.caKeyFile);
   for (const [path, content, cause] of forms) {
     const before = readFileSync(path);

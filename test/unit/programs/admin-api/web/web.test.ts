@@ -11,7 +11,7 @@ test("AM-14 T39 a session reads, founds nothing, and its cookie alone opens noth
   const signedIn = await ask("POST", "/api/v1/web/session", own, { token });
   expect(signedIn.status).toBe(200);
   expect(signedIn.headers["set-cookie"]?.[0]).toMatch(
-    /^__Host-vigo-ea57ea57ea57=[\w-]{43}; Path=\/; Secure; HttpOnly; SameSite=Strict; Max-Age=86400$/u,
+    /^__Host-vigo-ea57ea57ea57=[\w-]{43}; Max-Age=86400; Path=\/; HttpOnly; Secure; SameSite=Strict$/u,
   );
   const cookie = cookieIn(signedIn);
   expect((await ask("GET", "/api/v1/spanner/status", { ...own, cookie })).status).toBe(200);
@@ -21,6 +21,7 @@ test("AM-14 T39 a session reads, founds nothing, and its cookie alone opens noth
   expect((await ask("POST", "/api/v1/web/links", { ...own, cookie }, {})).status).toBe(401);
   expect(orders).toEqual(["status"]);
   expect((await ask("GET", "/api/v1/web/session", { ...own, cookie })).status).toBe(200);
+  expect((await ask("GET", "/api/v1/web/session", { ...own, cookie: `a=b;${cookie}` })).status).toBe(200);
   expect((await ask("DELETE", "/api/v1/web/session", { ...own, cookie })).status).toBe(200);
   expect((await ask("GET", "/api/v1/web/session", { ...own, cookie })).status).toBe(401);
   expect((await ask("GET", "/api/v1/spanner/status", { ...own, cookie })).status).toBe(401);
