@@ -3,7 +3,7 @@
  * then base64url of the content and a checksum (WI-8). The reader finds such a text among other pasted words, even if
  * it was wrapped or its hyphens were changed. If it is damaged, the reader says how.
  */
-import { toBase64 } from "../kernel/base64.ts";
+import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
 import { equalBytes } from "../kernel/bytes.ts";
 import { inDomain, sha256 } from "../kernel/digest.ts";
 import { pastedLines, unquoted } from "../kernel/pasted-text.ts";
@@ -24,14 +24,12 @@ const checksumBytes = 4;
 /** Bounds of the search: places where a text may begin, and pieces of one text. */
 const textsMax = 16;
 const wordsMax = 128;
-const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-const values = new Map([...alphabet].map((letter, at) => [letter, at]));
 
 export function toCheckedText({ prefix, domain }: TextKind, content: Uint8Array): string {
   const all = new Uint8Array(content.length + checksumBytes);
   all.set(content);
   all.set(checksum(domain, content), content.length);
-  return prefix + toBase64Url(all);
+  return prefix + base64Encode(all, "url");
 }
 
 /** The content, or what looks wrong about the text: a sentence without its full stop. */
@@ -96,27 +94,10 @@ function checksum(domain: string, content: Uint8Array): Uint8Array {
   return sha256(inDomain(domain, content)).slice(0, checksumBytes);
 }
 
-/** Base64 in `alphabet`, without padding. */
-function toBase64Url(bytes: Uint8Array): string {
-  return toBase64(bytes).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
-}
-
 /** Undefined when the text is not the encoding of any bytes, for example because it ends early. */
 function fromBase64(text: string): Uint8Array | undefined {
-  if (text.length % 4 === 1) return undefined;
-  const bytes = new Uint8Array(Math.floor((text.length * 3) / 4));
-  let bits = 0;
-  let held = 0;
-  let at = 0;
-  for (const letter of text) {
-    const value = values.get(letter);
-    if (value === undefined) return undefined;
-    held = ((held << 6) | value) & 0xffff;
-    bits += 6;
-    if (bits < 8) continue;
-    bits -= 8;
-    bytes[at++] = (held >> bits) & 0xff;
-  }
+  if (text.length % 4 === 1 || /[^\w-]/u.test(text)) return undefined;
+  const bytes = base64Decode(text);
   // Left-over bits are zero in what we write; others would make two texts of one bundle.
-  return (held & ((1 << bits) - 1)) === 0 ? bytes : undefined;
+  return base64Encode(bytes, "url") === text ? bytes : undefined;
 }
