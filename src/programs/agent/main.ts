@@ -27,7 +27,7 @@ import { pinOf, savePin } from "./authors/pin.ts";
 import type { HoldFlags } from "./hold-command.ts";
 import { addApply } from "./apply-options.ts";
 import { createProgram, runCommand, runProgram } from "./program.ts";
-import { userText, loadUserText } from "../../adapters/os/user-text.ts";
+import { boundedInput, fileInput } from "../../adapters/os/user-text.ts";
 
 interface EnrollFlags extends CommonFlags {
   readonly server?: string;
@@ -304,17 +304,8 @@ async function readToken({ token, tokenFile }: EnrollFlags): Promise<string> {
   if (token !== undefined && tokenFile === undefined) return token;
   if (tokenFile === undefined || token !== undefined)
     throw badUsage("This needs --token or --token-file; vigocli envoys token create makes one.", "");
-  if (tokenFile !== "-") return loadUserText(tokenFile, tokenBytesMax) ?? fileMissing(tokenFile);
-  let read = Buffer.alloc(0);
-  for await (const part of process.stdin as AsyncIterable<Buffer>) {
-    read = Buffer.concat([read, part]);
-    if (read.length > tokenBytesMax) break;
-  }
-  return userText(read, "stdin");
-}
-
-function fileMissing(path: string): never {
+  if (tokenFile === "-") return boundedInput(process.stdin, tokenBytesMax);
   const next =
     "check the path, or run `vigocli envoys token create HOSTNAME --out FILE` on a server and copy the file here";
-  throw new Refused({ code: "FILE_MISSING", message: "There is no such file.", value: path, next });
+  return fileInput(tokenFile, tokenBytesMax, next);
 }

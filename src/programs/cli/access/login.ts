@@ -21,8 +21,8 @@ import {
 } from "./logins.ts";
 import { badUsage, fieldsOf, type Session } from "../session.ts";
 import { chosenServer } from "../target.ts";
-import { fileInput } from "../bounded-input.ts";
 import { isPassing, signInJob, signInPerson, withRetries } from "./sign-in.ts";
+import { fileInput } from "../../../adapters/os/user-text.ts";
 
 export interface Outputs {
   readonly login: { readonly server: string; readonly name: string; readonly key: string | null } & DryRunFields;

@@ -9,10 +9,10 @@ import { AdminClient, CertificateRefused, ClientRefused, type TlsTarget } from "
 import { refusedJson } from "../../admin-api/refusal-json.ts";
 import type { AnswerJson } from "../../admin-api/verbs.ts";
 import type { SignInAnswers } from "../../admin-api/words.ts";
-import { boundedInput } from "../bounded-input.ts";
 import type { Ask, CliHost } from "../host.ts";
 import { jobToken, type JobSource } from "./job-token.ts";
 import { loginPath, storeLogin, type Login } from "./logins.ts";
+import { boundedInput } from "../../../adapters/os/user-text.ts";
 
 interface Context {
   readonly host: CliHost;

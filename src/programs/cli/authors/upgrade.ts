@@ -12,7 +12,7 @@ import { authorsOff } from "../../../core/protocol/policy.ts";
 import { badUsage, type Session } from "../session.ts";
 import { missingSignatures, noAuthor, signDuty, signersFor } from "./draft.ts";
 import { askAuthors } from "./live.ts";
-import { fileInput } from "../bounded-input.ts";
+import { fileInput } from "../../../adapters/os/user-text.ts";
 
 export interface UpgradeSigning {
   readonly pattern: string;

@@ -8,9 +8,9 @@ import { makeFolder, secretFolderMode } from "../../../adapters/os/files.ts";
 import { lockStopped, type DataDirLock } from "../../../adapters/os/lockfile.ts";
 import { asRefusal, Refused, systemCode } from "../../../adapters/os/refused.ts";
 import { wallText } from "../../../core/kernel/time.ts";
-import { boundedInput } from "../bounded-input.ts";
 import { badUsage, refusalIn, type Session } from "../session.ts";
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
+import { boundedInput } from "../../../adapters/os/user-text.ts";
 
 export interface PassphraseOptions {
   readonly passphraseFile?: string;

@@ -25,7 +25,6 @@ import {
 import { addReassign } from "../placement/placement-commands.ts";
 import { addDrainCommands } from "../placement/drain-commands.ts";
 import { addBoltRuns } from "../runs/run-commands.ts";
-import { boundedInput, fileInput } from "../bounded-input.ts";
 import { addBoltEnvoys } from "../envoys/envoy-commands.ts";
 import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
 import {
@@ -53,6 +52,7 @@ import { noteSince, noteUndone, undoRemovals, warnOfFuture, type UndoneRemovals 
 import { waitingText } from "../../../adapters/wording/unserved-text.ts";
 import { commaSeparated, repeated } from "../../../adapters/input/command-line.ts";
 import { listedByBolt } from "../../../adapters/status/unserved-json.ts";
+import { boundedInput, fileInput } from "../../../adapters/os/user-text.ts";
 
 export interface Outputs {
   readonly "spanner bolt list": readonly BoltJson[];

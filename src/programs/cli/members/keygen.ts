@@ -12,10 +12,10 @@ import { makeFolder, removeFile, saveFile, secretFileMode, secretFolderMode } fr
 import { Refused } from "../../../adapters/os/refused.ts";
 import { authoritySecretText } from "../../../core/rooms/license/authority.ts";
 import { attach, withExample } from "../actions.ts";
-import { fileInput } from "../bounded-input.ts";
 import type { CliHost } from "../host.ts";
 import { badUsage, type Session } from "../session.ts";
 import { loadRecoveryKey, makeRecoveryKey, publicHalfText } from "./recovery-key.ts";
+import { fileInput } from "../../../adapters/os/user-text.ts";
 
 export interface Outputs {
   readonly "spanner keygen": {

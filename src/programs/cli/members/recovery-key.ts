@@ -14,8 +14,8 @@ import { digitsAfter, unquoted } from "../../../core/kernel/pasted-text.ts";
 import type { CliHost } from "../host.ts";
 import type { Answer, Session } from "../session.ts";
 import { confirmRemoval } from "../journal/what-goes.ts";
-import { fileInput } from "../bounded-input.ts";
 import { fromMail } from "../../../adapters/input/mail.ts";
+import { fileInput } from "../../../adapters/os/user-text.ts";
 
 export interface RecoveryKey extends Signer {
   /** The secret half, 64 hex digits. */

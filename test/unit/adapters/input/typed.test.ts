@@ -19,8 +19,8 @@ import { tempFolder } from "../../../support/temp-folder.ts";
 import { runChecks } from "../../../../src/adapters/checks/checks.ts";
 import { problemsOf } from "../../../../src/adapters/status/finding.ts";
 import { readCatalog } from "../../../../sim/mutants/catalog.ts";
-import { boundedInput } from "../../../../src/programs/cli/bounded-input.ts";
 import { machineSettings } from "../../../../src/adapters/os/proxy-settings.ts";
+import { boundedInput } from "../../../../src/adapters/os/user-text.ts";
 
 async function validate(content: string | Uint8Array, name = "server.yaml"): Promise<string> {
   const workingFolder = tempFolder();
