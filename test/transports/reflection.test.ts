@@ -1,12 +1,12 @@
 /** What tools that ask by reflection are told. */
-import fc from "fast-check";
 import { fromBinary } from "@bufbuild/protobuf";
 import { BinaryReader, BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { FileDescriptorProtoSchema } from "@bufbuild/protobuf/wkt";
-import { Client, credentials } from "@grpc/grpc-js";
+import { Client, credentials, status } from "@grpc/grpc-js";
 import { once } from "node:events";
 import { expect, onTestFinished, test } from "vitest";
-import { answer } from "../../transports/grpc/reflection.ts";
+import { ServerReflectionRequestSchema } from "../../transports/grpc/gen/reflection_pb.ts";
+import { answer as answerTo } from "../../transports/grpc/reflection.ts";
 import { PeerEnd } from "../support/peer-ends.ts";
 
 const serviceName = "vigo.spanner.v1.VigoSpanner";
@@ -15,6 +15,10 @@ const serviceNames = [serviceName, agentService];
 
 function question(field: number, text: string): Uint8Array {
   return new BinaryWriter().tag(field, WireType.LengthDelimited).string(text).finish();
+}
+
+function answer(bytes: Uint8Array): Uint8Array {
+  return answerTo(fromBinary(ServerReflectionRequestSchema, bytes));
 }
 
 /** The parts of a message by field number, without looking into them. */
@@ -68,13 +72,12 @@ test("the file that both services import comes by its name, and by its messages 
   }
 });
 
-test("what is not there is said, and any bytes have an answer", () => {
+test("what is not there is said", () => {
   expect(Buffer.from(at(answer(question(4, "google.protobuf.Any")), 7, 2)).toString()).toBe("no such file or symbol");
   expect(parts(answer(question(6, "x"))).has(7)).toBe(true);
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => answer(bytes).length > 0));
 });
 
-test("it is served on the peers' port, in both versions of the protocol", async () => {
+test("it is served on the peers' port, in both versions of the protocol, and unreadable bytes end only their call", async () => {
   const east = await PeerEnd.open();
   const secure = credentials.createSsl(Buffer.from(east.tls.caPem));
   const client = new Client(`localhost:${east.port}`, secure, { "grpc.enable_http_proxy": 0 });
@@ -82,6 +85,9 @@ test("it is served on the peers' port, in both versions of the protocol", async 
   const same = (bytes: Buffer): Buffer => bytes;
   for (const version of ["v1", "v1alpha"]) {
     const path = `/grpc.reflection.${version}.ServerReflection/ServerReflectionInfo`;
+    const broken = client.makeBidiStreamRequest<Buffer, Buffer>(path, same, same);
+    broken.write(Buffer.of(0x1a, 0x7f));
+    expect(await once(broken, "error")).toMatchObject([{ code: status.INTERNAL }]);
     const stream = client.makeBidiStreamRequest<Buffer, Buffer>(path, same, same);
     stream.write(Buffer.from(question(7, "")));
     const [bytes] = (await once(stream, "data")) as [Buffer];

@@ -29,7 +29,7 @@ const method = {
   requestStream: true,
   responseStream: true,
   requestSerialize: (bytes: Buffer): Buffer => bytes,
-  requestDeserialize: (bytes: Buffer): Buffer => bytes,
+  requestDeserialize: (bytes: Buffer): ServerReflectionRequest => fromBinary(ServerReflectionRequestSchema, bytes),
   responseSerialize: (bytes: Buffer): Buffer => bytes,
   responseDeserialize: (bytes: Buffer): Buffer => bytes,
 } as const;
@@ -41,19 +41,17 @@ export const reflectionDefinition: ServiceDefinition = {
 
 export const reflectionService: UntypedServiceImplementation = { V1: reflect, V1alpha: reflect };
 
-function reflect(call: ServerDuplexStream<Buffer, Buffer>): void {
+function reflect(call: ServerDuplexStream<ServerReflectionRequest, Buffer>): void {
   let asked = 0;
-  call.on("data", (bytes: Buffer) => {
+  call.on("data", (request: ServerReflectionRequest) => {
     asked++;
     if (asked > questionsMax) call.end();
-    else call.write(Buffer.from(answer(bytes)));
+    else call.write(Buffer.from(answer(request)));
   });
   call.on("end", () => call.end());
 }
 
-/** The answer to the bytes of a ServerReflectionRequest; any bytes have one. */
-export function answer(bytes: Uint8Array): Uint8Array {
-  const originalRequest = read(bytes);
+export function answer(originalRequest: ServerReflectionRequest): Uint8Array {
   const response = { originalRequest, messageResponse: answerTo(originalRequest) };
   return toBinary(ServerReflectionResponseSchema, create(ServerReflectionResponseSchema, response));
 }
@@ -95,13 +93,4 @@ function fileAnswer(file: DescFile | undefined): Answer {
 
 function errorAnswer(errorCode: number, errorMessage: string): Answer {
   return { case: "errorResponse", value: { errorCode, errorMessage } };
-}
-
-/** Unreadable bytes ask nothing. */
-function read(bytes: Uint8Array): ServerReflectionRequest {
-  try {
-    return fromBinary(ServerReflectionRequestSchema, bytes);
-  } catch {
-    return create(ServerReflectionRequestSchema);
-  }
 }
