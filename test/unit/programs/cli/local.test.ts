@@ -342,7 +342,7 @@ test("doctor fails on a disk that takes no writes, and says what to look at", as
   const full = await run("doctor", doctored({ storeFailed: "full" }), host);
   expect(full.code).toBe(1);
   expect(full.out).toMatch(
-    /^disk +failed +is full: .* +free .*MiB \(check with df -h \S+\/data\)[.] The server then resumes automatically$/mu,
+    /^disk +failed +is full: .* +free .*MiB \(check with df -h DATA_DIR\)[.] The server then resumes automatically$/mu,
   );
   for (const [failure, advice] of [
     ["read-only", "findmnt -T "],
