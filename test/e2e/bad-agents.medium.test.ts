@@ -14,6 +14,7 @@ import { signAssignment, signReceipt } from "../../src/core/wire/statements.ts";
 import { AgentConnection } from "../../transports/grpc/agent-connection.ts";
 import { AgentPort } from "../support/agent-port.ts";
 import { newSigner } from "../support/peer-ends.ts";
+import { statusOf } from "../support/pair.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
 import { expectRefused, type Ended } from "../support/run-program.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
@@ -49,7 +50,7 @@ test("TR-19 T30 another agent's place, a replayed check-in, too much: nothing is
   const place = new StateDir(victim.state, () => undefined).loadPlace();
   const key = new StateDir(thief.state, () => undefined).loadKey(signatures);
   if (place === null || key === null) throw new Error("the files are not there");
-  const endpoint = { bolt: "" as BoltId, addresses: [`127.0.0.1:${east.grpcPort}`], tlsPin: east.pin() };
+  const endpoint = { bolt: (await statusOf(east)).self as BoltId, addresses: [`127.0.0.1:${east.grpcPort}`], tlsPin: east.pin() };
   const line = await AgentConnection.connect({
     endpoint,
     tls: envoyTlsOf(key),

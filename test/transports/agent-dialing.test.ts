@@ -5,6 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { freePort } from "../../src/programs/trial/trial.ts";
 import { AgentConnection } from "../../transports/grpc/agent-connection.ts";
 import { AgentPort, TestAgent } from "../support/agent-port.ts";
+import { newSigner } from "../support/peer-ends.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
 
 const agent = new TestAgent(1);
@@ -18,7 +19,7 @@ async function serve(onConnection: (socket: Socket) => void): Promise<string> {
 
 test("a closed port, another server and another protocol do not hide the bolt's address", async () => {
   const own = await AgentPort.open();
-  const other = await AgentPort.open();
+  const other = await AgentPort.open({ self: newSigner() });
   const bad = [
     `127.0.0.1:${await freePort()}`,
     ...other.endpoint.addresses,
@@ -30,11 +31,11 @@ test("a closed port, another server and another protocol do not hide the bolt's 
 
 test("TR-121 an agent names the cause at the first address, and not at the last", async () => {
   const own = await AgentPort.open();
-  const other = await AgentPort.open();
+  const other = await AgentPort.open({ self: newSigner() });
   for (const [first = "", why, cause] of [
     [`localhost:${await freePort()}`, "unreachable", "connection refused: nothing listens on this port"],
     [await serve((socket) => socket.resume()), "unreachable", "it takes the connection, then TLS hangs"],
-    [other.endpoint.addresses[0], "wrong-identity", "it shows another TLS key than the pinned one"],
+    [other.endpoint.addresses[0], "wrong-identity", "it does not prove the key of the bolt"],
   ]) {
     const endpoint = { ...own.endpoint, addresses: [first, "[fe80::1]:1530"] };
     const detail: unknown = expect.stringContaining(`${first}: ${cause}`);

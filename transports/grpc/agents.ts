@@ -28,7 +28,7 @@ import { proofBytes, proofHeader } from "./bolt-proof.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 
 export interface AgentsOptions {
-  /** Signs with the bolt's key, to prove to agents which bolt they have reached. Without it no proof is given. */
+  /** Signs with the bolt's key, to prove to agents which bolt they have reached. */
   readonly self: Signer;
   /** Whether signatures under the key can be trusted at all. This is costly, so it is asked only at enrollment. */
   acceptsKey(key: EnvoyId): boolean;

@@ -10,6 +10,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { createEd25519 } from "../../../src/adapters/crypto/ed25519.ts";
 import { envoyTlsOf } from "../../../src/adapters/crypto/envoy-certificate.ts";
+import type { BoltEndpoint } from "../../../src/core/fleet-model/statement.ts";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { Hostname } from "../../../src/core/pattern/hostname.ts";
 import { sealAgentRequest } from "../../../src/core/wire/agent-frames.ts";
@@ -85,9 +86,8 @@ async function grpcAlone(count: number): Promise<Side> {
   const program = fileURLToPath(new URL("./bare-server.js", import.meta.url));
   const server = spawn(process.execPath, [program], { stdio: ["pipe", "pipe", "inherit"] });
   const [line] = (await once(createInterface(server.stdout), "line")) as [string];
-  const { port, pin } = JSON.parse(line) as { readonly port: number; readonly pin: string };
+  const endpoint = JSON.parse(line) as BoltEndpoint;
   const held = { fence: 0, generation: 1, owner: "0".repeat(64) as BoltId };
-  const endpoint = { bolt: "" as BoltId, addresses: [`127.0.0.1:${port}`], tlsPin: pin };
   const tls = envoyTlsOf(createEd25519().generate(new Uint8Array(32)));
   const connections: AgentConnection[] = [];
   const bytes = sealAgentRequest({ ...emptyCheckIn, hostname: "web1.east.example.com" as Hostname, held });

@@ -10,10 +10,9 @@ interface Troubles {
   readonly troubles?: ReadonlyMap<string, { readonly why: string }>;
 }
 
-/** Whether that bolt is refused a link. One that has never had a link is known only by the refusal. */
-export function isTooOldToLink({ id, linkUp, version }: BoltJson, { troubles }: Troubles): boolean {
-  if (linkUp !== false) return false;
-  return troubles?.get(id)?.why.includes(boltTooOld.message) === true || isBefore(version, oldestLinked);
+/** Whether this bolt has refused that one a link. The version in its profile may be from before an upgrade. */
+export function isTooOldToLink({ id }: BoltJson, { troubles }: Troubles): boolean {
+  return troubles?.get(id)?.why.includes(boltTooOld.message) === true;
 }
 
 export function releaseFindings({ bolts, self }: StatusJson, inputs: Troubles): Finding[] {
@@ -22,9 +21,11 @@ export function releaseFindings({ bolts, self }: StatusJson, inputs: Troubles): 
     const { id, name, version } = bolt;
     const about = { check: `release of ${name}`, bolt: id } as const;
     const release = version?.split("+")[0];
-    if (isTooOldToLink(bolt, inputs)) {
-      const runs = isBefore(version, oldestLinked) ? `runs ${release}` : "is too old";
-      const says = `it ${runs}, and gets no link (${codedLine(boltTooOld.code, boltTooOld.message)})`;
+    const isRefused = isTooOldToLink(bolt, inputs);
+    const wasTooOld = isBefore(version, oldestLinked);
+    if (isRefused || (wasTooOld && bolt.linkUp === false)) {
+      const seen = wasTooOld ? `it was last seen with ${release}, which gets no link` : "it is refused a link";
+      const says = `${seen} (${codedLine(boltTooOld.code, boltTooOld.message)})`;
       return [{ ...about, result: "failed", title: `${name} is too old`, says, next: boltTooOld.next }];
     }
     if (!isBefore(version, lastRelease)) return [];

@@ -219,7 +219,7 @@ type BareRequest =
   | { readonly type: "envoys"; readonly query: EnvoyQuery }
   /** Requests the called bolt's agents below a level, skipping the first `from`. The reply is `old-agents`. */
   | { readonly type: "agents-below"; readonly level: number; readonly from: number }
-  /** The same for `oldAgentsLevel`. Bolts up to that level know only this form. */
+  /** For 0.6.0, which asks so up to `oldAgentsLevel`: the same for that level. */
   | { readonly type: "old-agents"; readonly from: number }
   /** Tells of versions that machines of the caller hold, and that it cannot serve. The reply is `accepted`. */
   | { readonly type: "held-versions"; readonly versions: readonly HeldVersion[] }

@@ -31,10 +31,7 @@ const kinds = [
   "health",
 ] as const;
 
-/**
- * For the sake of 0.2.0, the write `forget` travels as a setting of this name. A standby may go back to that release
- * while such writes wait for it, and must not stop at them.
- */
+/** The write `forget` travels as a setting of this name. Stored replication logs have it in that form. */
 const forgetSetting = settingNames.forget;
 
 export function encodeWrites(writes: readonly CopiedWrite[]): Uint8Array {

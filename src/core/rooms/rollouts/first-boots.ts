@@ -16,7 +16,7 @@ import { cover } from "../../kernel/coverage.ts";
 import { roleOf } from "../../pattern/ephemeral.ts";
 import type { World } from "../context.ts";
 import { isLeftOut, openWaves } from "./gate.ts";
-import { addTo, countsOf, judgesByRole } from "./roles.ts";
+import { addTo, countsOf } from "./roles.ts";
 import type { Scene } from "./rollout.ts";
 import type { FailedBoot, RolloutsState } from "./state.ts";
 import { beginFirstBoot, inheritFailures } from "./transitions.ts";
@@ -30,7 +30,7 @@ export function mayBootOnCandidate(scene: Scene, machine: RolloutMachine): boole
   const { room, rollout, world } = scene;
   const { hostname } = machine;
   const { baked, boots, booted } = countsOf(room.state.roles.counts, roleOf(machine));
-  if (baked === 0 || (booted === 0 && boots > 0) || !judgesByRole(scene)) return false;
+  if (baked === 0 || (booted === 0 && boots > 0) || !scene.rollout.hasBudgets) return false;
   // Once this bolt has closed the last wave, a steady stream of new machines must not put the finish off.
   if ((room.state.progress?.passed ?? 0) > rollout.lastWave || world.pauses().isPaused(machine)) return false;
   const hasWayBack = (rollout.base?.fingerprintFor(hostname) ?? "") !== "";

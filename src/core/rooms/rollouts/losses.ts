@@ -14,7 +14,6 @@ import {
   countsOf,
   ephemeralWatches,
   isGone,
-  judgesByRole,
   rolesReportOf,
   runsWell,
 } from "./roles.ts";
@@ -51,7 +50,7 @@ export function judgeRoles(scene: Scene): void {
   excuseKnownFailures(scene, watches);
   reviewSubstitutes(scene, watches);
   state.roles = { ...noRoles(), counts: countRoles(scene, watches) };
-  const pausedFor = judgesByRole(scene) ? [...judgeGone(scene, watches), ...findSubstitutes(scene, watches)] : [];
+  const pausedFor = scene.rollout.hasBudgets ? [...judgeGone(scene, watches), ...findSubstitutes(scene, watches)] : [];
   state.roles.report = rolesReportOf(scene, watches, pausedFor);
 }
 

@@ -18,11 +18,6 @@ const namedMax = 10;
 const nobody: RoleCounts = { baked: 0, baking: 0, lost: 0, vanished: 0, boots: 0, booted: 0 };
 const countNames = Object.keys(nobody) as readonly (keyof RoleCounts)[];
 
-/** Whether losses are excused and first boots tried. */
-export function judgesByRole(scene: Scene): boolean {
-  return scene.rollout.hasBudgets;
-}
-
 /** The watches of ephemeral machines that have the candidate. */
 export function ephemeralWatches({ room, rollout }: Scene): readonly Watch[] {
   return [...room.state.watches.values()].filter((watch) => isInRole(watch, rollout));

@@ -164,7 +164,7 @@ async function confirmed(session: Session, holds: readonly PauseJson[]): Promise
 function notHeld(hostname: string, isTooOld: boolean): Refused {
   const why = isTooOld
     ? "the machine's agent is too old to support holds and keeps applying the policy"
-    : "the machine has not confirmed it: a run is still under way, or the machine or its bolt " + "is unreachable";
+    : "the machine has not confirmed it: a run is still under way, or the machine or its bolt is unreachable";
   const next = isTooOld
     ? "stop vigo on the machine"
     : "wait with `vigocli envoys holds --watch`, or run `vigo hold` on the machine";

@@ -21,12 +21,13 @@ const refused = {
   next: expect.stringMatching(/through 0\.6\.0, or .* all bolts at once/u) as string,
 };
 
-test("RL-4 a bolt of 0.4.0 is named with the way out, and not as a fault of the network", () => {
-  expect(problems({ ...down, version: "0.4.0+20270102200338.g4b9f9052" })).toMatchObject([refused]);
+test.each(["0.4.0+20270102200338.g4b9f9052", null])("RL-4 a refused bolt of %s is named with the way out, and not as a fault of the network", (version) => {
+  expect(problems({ ...down, version }, `BOLT_TOO_OLD: ${boltTooOld.message}`)).toMatchObject([refused]);
 });
 
-test("RL-4 a bolt whose version has never arrived is known by the refusal of its link", () => {
-  expect(problems({ ...down, version: null }, `BOLT_TOO_OLD: ${boltTooOld.message}`)).toMatchObject([refused]);
+test("RL-4 an old version in a profile hides no other cause, since that bolt may have been upgraded", () => {
+  const other = { check: "peer west-1", says: expect.stringContaining("connection refused") as string };
+  expect(problems({ ...down, version: "0.4.0" }, "connection refused")).toMatchObject([other, refused]);
 });
 
 test("RL-4 a later release that refuses this one is not called too old", () => {
