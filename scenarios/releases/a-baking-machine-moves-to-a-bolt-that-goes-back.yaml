@@ -1,5 +1,5 @@
 name: a baking machine moves to a bolt that goes back
-about: The old bolt tells nothing of the machine, so the rollout halts for its silence.
+about: That bolt tells of the machine, so the rollout finishes.
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 8s, each: {b1: {standalone: false, peers: {standby: b2, sync: one, journal: 64MiB}}, b2: {standalone: false}}}
 settle: 2m42s
 steps:
@@ -15,4 +15,4 @@ steps:
   - {at: 3m9s, do: repair, activate: false}
 expect:
   - {finally: {envoy: web1.b2.example.com, served_by: b1}}
-  - {finally: {on: b2, rollout: halted}}
+  - {finally: {on: b2, rollout: finished}}

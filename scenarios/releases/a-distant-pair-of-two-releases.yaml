@@ -1,7 +1,5 @@
 name: a distant pair of two releases
-about: >-
-  A standby of 0.4.0 knows neither sessions nor the request that checks many files, and a primary of 0.4.0 uses neither.
-  Publishes, a seed and taking the database back work in both directions.
+about: Publishes, a seed and taking the database back work across a long line, whichever of the two is upgraded.
 rules: [RL-3, SB-39]
 settle: 2m
 network: {between: 100ms, bandwidth: 4Mbit/s}
@@ -9,7 +7,7 @@ bolts:
   count: 2
   tier1: 5s
   checkin: 10s
-  release: 0.4.0
+  release: 0.6.0
   each:
     b1: {segment: europe, peers: {standby: b2, sync: one}}
     b2: {segment: asia}
@@ -23,7 +21,7 @@ steps:
   - {at: 130s, do: reseed, on: b1}
   - {at: 170s, fault: lose-disk, bolt: b1, until: 175s}
   - {at: 260s, do: upgrade, bolts: b2}
-  - {at: 280s, do: downgrade, bolts: b1, release: 0.4.0}
+  - {at: 280s, do: downgrade, bolts: b1}
   - {at: 310s, id: old, do: publish, on: b1, says: three}
   - {at: 320s, do: reseed, on: b1}
   - {at: 360s, fault: lose-disk, bolt: b1, until: 365s}

@@ -1,9 +1,9 @@
 name: a founder with a past goes back
 about: >-
-  The founder has kept its versions from before the founding. A bolt of 0.4.0 follows a rollback to one of them. The
-  founder then goes back to 0.4.0 on the same data, which knows no use for them, and is upgraded again.
+  The founder has kept its versions from before the founding. A bolt of the last release follows a rollback to one of
+  them. The founder goes back and is upgraded again, and still has the others.
 rules: [PO-131]
-bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b1: {standalone: true}, b2: {release: 0.4.0}}}
+bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b1: {standalone: true}, b2: {release: 0.6.0}}}
 settle: 2m
 steps:
   - {at: 1s, do: enrol, on: b1, hostname: web1.b1.example.com}
@@ -15,13 +15,12 @@ steps:
   - {at: 41s, do: admit, bolts: b2, by: b1}
   - {at: 50s, do: enrol, on: b2, hostname: web1.b2.example.com}
   - {at: 70s, do: rollback, on: b1, version: 1}
-  - {at: 100s, do: downgrade, bolts: b1, release: 0.4.0}
-  - {at: 130s, do: publish, on: b1, says: by the old release}
+  - {at: 100s, do: downgrade, bolts: b1}
+  - {at: 130s, do: publish, on: b1, says: by the last release}
   - {at: 160s, do: upgrade, bolts: b1}
-  - {at: 190s, do: rollback, on: b1, version: 2, id: deleted}
+  - {at: 190s, do: rollback, on: b1, version: 2}
 expect:
   - {at: 99s, expect: {envoy: web1.b2.example.com, applied: first}}
   - {at: 129s, expect: {on: b1, gives: first}}
-  - finally: {answer: deleted, is: [VERSION_GONE]}
-  - finally: {envoy: web1.b1.example.com, applied: by the old release}
-  - finally: {envoy: web1.b2.example.com, applied: by the old release}
+  - {finally: {envoy: web1.b1.example.com, applied: second}}
+  - {finally: {envoy: web1.b2.example.com, applied: second}}

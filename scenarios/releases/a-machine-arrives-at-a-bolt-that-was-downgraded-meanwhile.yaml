@@ -3,7 +3,7 @@ about: The machine is switched off between its hand-over and its arrival.
 
 seed: 119006521
 network: {latency: 10ms..60ms}
-bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
+bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s}
 settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}

@@ -1,9 +1,7 @@
 name: a revoked token is used just after the upgrade
-about: >-
-  The earlier release has left the revocation only in the list of tokens, and the removal log takes it in a moment
-  later.
+about: The last release has stored the revocation, and the upgraded bolt knows it from its first moment.
 seed: 148008481
-bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {release: ab8d57b0, standalone: true}}}
+bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {release: 0.6.0, standalone: true}}}
 settle: 2m50s
 steps:
   - {at: 30s, do: enrol, on: b1, envoys: 4, hostname: "web{n}.b1.example.com", dry_run: first}

@@ -1,7 +1,7 @@
-name: a standalone server goes back to ab8d57b0 after a rollout
-about: Its machine refuses the last version without a plan, and is well again once the server is upgraded.
-rules: [WV-117]
-bolts: {count: 1, checkin: 10s, release: ab8d57b0, each: {b1: {standalone: true}}}
+name: a standalone server goes back after a rollout
+about: It goes on serving the version that it has rolled out.
+rules: [UP-9]
+bolts: {count: 1, checkin: 10s, release: 0.6.0, each: {b1: {standalone: true}}}
 steps:
   - {at: 2s, do: upgrade, bolts: b1}
   - {at: 10s, do: enrol, on: b1, envoys: 1, hostname: "web{n}.example.com"}
@@ -10,6 +10,6 @@ steps:
   - {at: 150s, do: downgrade, bolts: b1}
   - {at: 220s, do: upgrade, bolts: b1}
 expect:
-  - {at: 215s, expect: {envoy: web1.example.com, applied: new}}
-  - {at: 215s, expect: {envoy: web1.example.com, status: degraded}}
-  - {finally: {envoy: web1.example.com, status: converged}}
+  - {at: 215s, expect: {on: b1, gives: new}}
+  - {at: 215s, expect: {envoy: web1.example.com, status: converged}}
+  - {finally: {envoy: web1.example.com, applied: new}}

@@ -1,8 +1,8 @@
 name: an agent is upgraded just before an abort
-about: It has no record of what the aborted version added.
+about: It takes away what the aborted version has added under the last release.
 seed: 108000232
-agents: {release: ab8d57b0}
-bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
+agents: {release: 0.6.0}
+bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 10s}
 settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
@@ -17,4 +17,4 @@ steps:
   - {at: 5m25s, do: repair, activate: true}
 expect:
   - {finally: {version: 3}}
-  - {finally: {has: file /etc/site.conf}}
+  - {finally: {lacks: file /etc/site.conf}}

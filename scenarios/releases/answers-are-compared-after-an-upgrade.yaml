@@ -1,8 +1,7 @@
 name: answers are compared after an upgrade
-about: One bolt answers as ab8d57b0, and is upgraded before a paused bolt has answered.
-
+about: One bolt answers as the last release, and is upgraded before a paused bolt has answered.
 seed: 119006471
-bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
+bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s}
 settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}

@@ -1,5 +1,5 @@
-name: a bolt goes back to ab8d57b0 in a rollout
-about: It opens its data with the rows of the rollout, and holds the first wave. Its canary refuses the base, which halts the rollout once it is upgraded. After a resume that finishes.
+name: a bolt goes back in a halted rollout
+about: It opens its data with the rows of the rollout, keeps the halt, and follows the resume.
 rules: [RL-3]
 bolts: {count: 3, tier1: 5s, checkin: 10s}
 steps:
@@ -10,11 +10,9 @@ steps:
   - {at: 60s, do: publish, on: b1, says: new, staged: true}
   - {at: 65s, do: rollout-halt, on: b2}
   - {at: 70s, do: downgrade, bolts: b3}
-  - {at: 80s, do: rollout-resume, on: b1}
+  - {at: 2m, do: rollout-resume, on: b1}
   - {at: 8m, do: upgrade, bolts: b3}
-  - {at: 9m, do: rollout-resume, on: b1}
 expect:
-  - {at: 450s, expect: {on: b2, rollout: running, wave: 1}}
-  - {at: 530s, expect: {on: b2, rollout: halted}}
-  - {at: 14m, expect: {on: b2, rollout: finished}}
+  - {at: 115s, expect: {on: b3, rollout: halted, wave: 1}}
+  - {at: 7m, expect: {on: b3, rollout: finished}}
   - {finally: {version: new}}

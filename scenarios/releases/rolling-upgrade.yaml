@@ -1,10 +1,10 @@
-name: a rolling upgrade from ab8d57b0
+name: a rolling upgrade
 about: >-
   Three bolts are upgraded one after the other, and then their agents by an order. Meanwhile policies are published at
   both releases, and a machine moves from an upgraded bolt to one that is not.
 rules: [RL-3, RL-4]
-bolts: {count: 3, tier1: 5s, checkin: 10s, release: ab8d57b0}
-agents: {release: ab8d57b0}
+bolts: {count: 3, tier1: 5s, checkin: 10s, release: 0.6.0}
+agents: {release: 0.6.0}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

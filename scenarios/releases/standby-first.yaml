@@ -1,13 +1,13 @@
 name: a pair is upgraded, the standby first
 about: >-
-  An upgraded standby keeps the copy of a primary of ab8d57b0. Then it goes back while the primary is upgraded, and takes
-  over from the copy that both releases have written.
+  An upgraded standby keeps the copy of a primary of the last release. Then it goes back while the primary is upgraded,
+  and takes over from the copy that both releases have written.
 rules: [RL-3, RL-4]
 bolts:
   count: 2
   tier1: 5s
   checkin: 10s
-  release: ab8d57b0
+  release: 0.6.0
   each:
     b1: {peers: {standby: b2, sync: one}}
 steps:

@@ -42,6 +42,8 @@ export class HarnessMachine {
   level = ownSoftware.level;
   /** Its check-ins arrive, and its reports do not. */
   losesReports = false;
+  /** Its reports arrive, and it does not note their answers. */
+  missesAnswers = false;
   /** What its runs do, by the text of its policy. */
   does: (says: string) => "well" | "fails" | "restarts" | "dies" = () => "well";
   /** A further resource that fails in every run. */
@@ -127,7 +129,7 @@ export class HarnessMachine {
   #report(run: Run): void {
     if (this.losesReports) return;
     const reply = this.bolt.askAsAgent(envoyOf(this.name), reportOf(this.bolt, this.name, run, this.held));
-    if (reply.type === "noted") this.#noted = run.number;
+    if (reply.type === "noted" && !this.missesAnswers) this.#noted = run.number;
   }
 }
 

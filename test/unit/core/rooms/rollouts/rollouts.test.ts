@@ -70,6 +70,18 @@ test("a machine whose report of a failure is lost does not pass, though its chec
   expect(fleet.holding("new")).toEqual(["a"]);
 });
 
+test("an agent of 0.1.0 that may owe a report passes later, and does pass", () => {
+  const [usual, doubted] = [false, true].map((missesAnswers) => {
+    const fleet = new RolloutHarness({ west: ["a", "b"] });
+    Object.assign(fleet.machine("a"), { isOld: true, missesAnswers });
+    fleet.publish("west", "new", planOf("a"));
+    let intervals = 0;
+    for (; intervals < 20 && fleet.holding("new").length < 2; intervals++) fleet.pass(1);
+    return intervals;
+  });
+  expect([usual, doubted]).toEqual([5, 6]);
+});
+
 test("a bolt that can store no runs takes no machine for healthy", () => {
   const fleet = new RolloutHarness({ west: ["a", "b"] });
   fleet.publish("west", "new", inOrder);

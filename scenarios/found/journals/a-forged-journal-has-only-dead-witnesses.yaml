@@ -1,7 +1,7 @@
 name: a forged journal has only dead witnesses
 about: Both witnesses were declared dead and are out of reach, so audit verify can name none.
 seed: 116001204
-bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {release: ab8d57b0}, b2: {release: ab8d57b0}}}
+bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s}
 settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
@@ -13,7 +13,7 @@ steps:
   - {at: 1m38s585ms, fault: crash, bolt: b1, until: 2m30s713ms}
   - {at: 1m55s585ms, do: takeover, on: b2, bolt: b3, dry_run: first}
   - {at: 2m713ms, do: takeover, on: b2, bolt: b1, dry_run: first}
-  - {at: 2m1s243ms, do: upgrade, bolts: b2, takes: 1s143ms}
+  - {at: 2m1s243ms, fault: stop, bolt: b2, until: 2m2s386ms}
   - {at: 2m30s377ms, fault: stream-cut, until: 2m46s}
   - {at: 2m46s, do: verify-journals, on: b2, dry_run: first, id: asked}
   - {at: 2m46s, do: show-envoy, on: b1, machine: web1.b2.example.com, digits: 10, source: local, fresh: true, dry_run: first}

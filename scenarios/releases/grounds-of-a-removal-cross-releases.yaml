@@ -1,9 +1,9 @@
-name: the grounds of a removal need two upgraded bolts
+name: the grounds of a removal cross releases
 about: >-
-  A successor removes two bolts that are off. The only member that they know runs 0.4.0, so neither believes it. After
-  that member's upgrade the newer one does, and the one of 0.4.0 after its own.
+  A successor removes two bolts that are off, one of each release. The only member that they know runs the last release,
+  and shows both the grounds.
 rules: [GS-102]
-bolts: {count: 5, each: {b2: {release: 0.4.0}, b4: {release: 0.4.0}}}
+bolts: {count: 5, each: {b2: {release: 0.6.0}, b4: {release: 0.6.0}}}
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
@@ -17,7 +17,5 @@ steps:
   - {at: 2m30s, do: upgrade, bolts: b2}
   - {at: 4m, do: upgrade, bolts: b4}
 expect:
-  - {at: 2m25s, expect: {bolt: b3, is: member}}
-  - {at: 3m50s, expect: {bolt: b3, is: removed}}
-  - {at: 3m50s, expect: {bolt: b4, is: member}}
-  - {finally: {bolt: b4, is: removed}}
+  - {at: 2m25s, expect: {bolt: b3, is: removed}}
+  - {at: 2m25s, expect: {bolt: b4, is: removed}}

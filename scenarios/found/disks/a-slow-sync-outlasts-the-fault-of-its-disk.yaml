@@ -3,8 +3,7 @@ about: >-
   A sync that began just before the disk recovered takes its full time, so a row is stored late although no fault is
   in force.
 seed: 140000275
-agents: {release: ab8d57b0}
-bolts: {count: 3, tier1: 2s, tier2: 1m, checkin: 10s, each: {}}
+bolts: {count: 3, tier1: 2s, tier2: 1m, checkin: 10s}
 settle: 2m26s
 steps:
   - {at: 100ms, do: found, on: b1}
@@ -22,10 +21,11 @@ steps:
   - {at: 4m999ms, do: doctor, on: b1}
   - {at: 4m999ms, do: doctor, on: b2}
   - {at: 4m999ms, do: doctor, on: b3, dry_run: first}
-  - {at: 4m5s999ms, do: upgrade, bolts: b1}
-  - {at: 4m7s499ms, do: upgrade, bolts: b2}
-  - {at: 4m8s999ms, do: upgrade, bolts: b3}
-  - {at: 4m10s499ms, do: upgrade, envoys: "*"}
+  - {at: 4m5s999ms, fault: stop, bolt: b1, until: 4m6s999ms}
+  - {at: 4m7s499ms, fault: stop, bolt: b2, until: 4m8s499ms}
+  - {at: 4m8s999ms, fault: stop, bolt: b3, until: 4m9s999ms}
   - {at: 4m15s499ms, do: repair, activate: false}
   - {at: 4m30s499ms, do: repair, activate: false}
   - {at: 4m45s499ms, do: repair, activate: false}
+expect:
+  - {finally: {that: all rosters equal}}
