@@ -72,7 +72,7 @@ export function pairsIn(scenario: Scenario): string[] {
   return pairsOf(present).map((pair) => `pair ${pair}`);
 }
 
-/** The seeds of every pair, the rarest first. It is empty if no pair was counted, as in shards of earlier releases. */
+/** The seeds of every pair, the rarest first. It is empty if no pair was counted. */
 export function featurePairs(reached: Coverage): Coverage {
   const met = countsOf("pair", reached);
   const pairs = Object.keys(met).length === 0 ? [] : pairsOf(Object.keys(features));

@@ -34,10 +34,10 @@ export const shardSchema = z.object({
   /** The software versions that played them. */
   versions: z.array(z.string()),
   coverage: z.record(z.string(), count),
-  /** The number of seeds that reached each thing that reach.ts names. Files of earlier builds lack this. */
-  reached: z.record(z.string(), count).default({}),
-  /** The sums that counts.ts names. Files of earlier builds lack this too. */
-  counts: z.record(z.string(), count).default({}),
+  /** The number of seeds that reached each thing that reach.ts names. */
+  reached: z.record(z.string(), count),
+  /** The sums that counts.ts names. */
+  counts: z.record(z.string(), count),
   causes: z.array(causeSchema),
 });
 export type Shard = z.infer<typeof shardSchema>;

@@ -98,7 +98,6 @@ export function figuresText(figures: Figures & Pick<Summary, "limitations">): st
   const histories = tried.histories === 0 ? "" : `${amount(tried.histories)} histories of the roster alone, and `;
   const scenarios = `${amount(tried.scenarios)} ${tried.scenarios === 1 ? "scenario" : "scenarios"}`;
   const lines: string[] = [];
-  // Shards of earlier releases have no counts.
   if (tried.histories + tried.scenarios > 0)
     lines.push(`tried: ${histories}${scenarios} with ${amount(tried.steps)} steps and ${amount(tried.faults)} faults`);
   lines.push(...tierLines(figures));

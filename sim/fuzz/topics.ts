@@ -39,7 +39,7 @@ import type { Shape } from "./world-plan.ts";
 
 /**
  * The percentage of the seeds that draw each theme: in most topics, and in the topic `all`. Only a pair draws the theme
- * `standby`. `basic` draws the first rows, and has to keep its seeds.
+ * `standby`. `basic` draws the first rows.
  */
 const weights: readonly (readonly [theme: Theme, usually: number, inAll: number])[] = [
   [membershipTheme, 12, 45],
@@ -77,7 +77,7 @@ const laterWeights: typeof weights = [
   [setBackTheme, 20, 30],
 ];
 
-/** Mixed releases also meet what only the current build can do. */
+/** The later themes that mixed releases meet. */
 const mixedWeights: typeof weights = [[restTheme, 20, 20]];
 
 /** The themes that each topic always has. */
@@ -120,7 +120,7 @@ const piledTopics = themedTopics.filter((topic) => topic !== "releases" && topic
 /** The topics that take turns unless some are named. They need no git history, and hold one disaster at most. */
 export const topics: Topic[] = [...piledTopics, ...quietTopics];
 
-/** The topic `basic` plays the first topics in turn, with the first themes only. Every release has their features. */
+/** The topic `basic` plays the first topics in turn, with the first themes only. */
 const basic = { topics: themedTopics.slice(0, 12), weights: weights.slice(0, 11) };
 /** The themes that need a spanner that other servers can join. */
 const ofMembers: ReadonlySet<Theme> = new Set([membershipTheme, invitesTheme, claimsTheme]);

@@ -31,7 +31,7 @@ export class Checker {
   /** Sees every violation, also those that the list does not keep. */
   onViolation: ((violation: Violation) => void) | null = null;
   /** The precondition of all checks in a run that mixes releases or piles up disasters. It asks `judges` like any other. */
-  precondition: ((oracle: string, concern: Concern | undefined, bolt: string) => boolean) | null = null;
+  precondition: ((oracle: string, concern: Concern | undefined) => boolean) | null = null;
   readonly #world: SimWorld;
   readonly #violations = new Violations();
   readonly #invariants: readonly Oracle[];
@@ -171,7 +171,7 @@ export class Checker {
   }
 
   fail(oracle: string, bolt: string, text: string, concern?: Concern): void {
-    if (this.precondition?.(oracle, concern, bolt) === false) return;
+    if (this.precondition?.(oracle, concern) === false) return;
     const { loop } = this.#world;
     this.#keep({ oracle, atUs: loop.nowUs, event: loop.event(), bolt, text });
   }

@@ -16,9 +16,9 @@ export function finalState(stage: Stage): Oracle {
         const bolt = server.bolt();
         if (bolt === null) continue;
         const image = bolt.image();
-        // The rooms of an earlier release have other fields, and a bolt whose disk has failed rightly waits for it.
+        // A bolt whose disk has failed rightly waits for it.
         const isWorking = server.outline()?.storeFailed === null;
-        if (stage.judges("I24 a current bolt has a working disk", isWorking))
+        if (stage.judges("I24 a bolt has a working disk", isWorking))
           report(stage, server, strandedFindings(bolt, image));
         report(stage, server, stateFindings(image));
       }

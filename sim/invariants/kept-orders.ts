@@ -20,7 +20,7 @@ export function keptOrders(stage: Stage, facts: Facts): Oracle {
       if (roster.get(row) === undefined) {
         if (mustHold(member, roster, confirmed, side)) stage.fail("I2", member, `lacks ${name}`);
       } else if (!view.counts(row) && !isListed)
-        stage.fail("I2", member, `${name} does not count and is not listed as undone`, "departures");
+        stage.fail("I2", member, `${name} does not count and is not listed as undone`, "safety");
     }
   }
 

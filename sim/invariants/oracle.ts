@@ -93,8 +93,6 @@ export interface SentRequest {
   /** Null while no answer has come, and for good if the process died first. */
   answer: AdminAnswer | null;
   answeredUs: number | null;
-  /** Whether it may have been carried out, whatever the code of its refusal says. */
-  isUnconfirmed?: boolean;
 }
 
 /** One periodic check. */

@@ -171,7 +171,7 @@ function takersOf(roster: Roster): ReadonlyMap<BoltId, BoltId> {
   return takers;
 }
 
-/** The claims to the rest, oldest first. In the roster of an earlier release, members lack that field. */
+/** The claims to the rest, oldest first. */
 function restsOf(roster: Roster): Omit<Claim, "pattern">[] {
   const takers = takersOf(roster);
   const claims = roster.view().members.flatMap(({ id, rest }) => (rest ? { bolt: takers.get(id), age: rest } : []));

@@ -41,7 +41,7 @@ export class Placements implements Oracle {
     const highest = this.#highest.get(envoy);
     this.#highest.set(envoy, held);
     if (highest !== undefined && comparePlacements(held, highest) < 0)
-      this.#stage.fail("I5", null, `${envoy.hostname} has stored an earlier placement than it had`, "departures");
+      this.#stage.fail("I5", null, `${envoy.hostname} has stored an earlier placement than it had`, "safety");
   }
 
   onAgentRestored(envoy: SimEnvoy): void {

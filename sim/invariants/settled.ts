@@ -45,9 +45,7 @@ export class Settled implements Oracle {
       stage.fail("I12", server, `is ${phase}, and all others have it as a member`);
   }
 
-  /**
-   * Each side of a spanner whose bolts have removed each other is compared with a member of its own.
-   */
+  /** Each side of a spanner whose bolts have removed each other is compared with a member of its own. */
   #compare(members: readonly SimProcess[]): void {
     const firsts: SimProcess[] = [];
     for (const member of members) {

@@ -40,22 +40,10 @@ export function violationText({ oracle, bolt, text }: Pick<Violation, "oracle" |
  * which also hold while releases are mixed.
  */
 export type Concern =
-  /** A refused order changes nothing. */
-  | "refusals"
-  /** A confirmed order holds, and nothing happens without one. */
-  | "orders"
-  /** A drain is in the state that was ordered. */
-  | "drains"
-  /** What follows from a bolt's leaving or removal holds. */
-  | "departures"
+  /** Orders hold, refusals change nothing, what was withdrawn stays so, and nothing goes back by itself. */
+  | "safety"
   /** Nothing is admitted, served or applied without the right to it. */
   | "authority"
-  /** A token, invite or machine that was withdrawn or used up stays so. */
-  | "withdrawals"
-  /** A hostname has one machine. */
-  | "hostnames"
-  /** No machine and no publish goes back to an older version without an order. */
-  | "versions"
   /** An answer that says `complete` is so. */
   | "completeness"
   /** Bolts and agents remember what has happened. */

@@ -94,13 +94,14 @@ function reportDifferences(run: ScenarioRun, answers: readonly Given[]): string 
   return odd.length === 0 ? "equal" : "differ";
 }
 
-/** Bolts of two releases are compared by the fields of the earlier one, whose answers have no machines of former bolts. */
+/** Bolts of two releases are compared by the fields of the earlier one. */
 function areAlike(a: Given, b: Given): boolean {
   if (a.build === b.build) return comparedText(a.answer) === comparedText(b.answer);
   const [earlier, later] = b.build.release === "current" ? [a.answer, b.answer] : [b.answer, a.answer];
   const fields = earlier.envoys.flatMap(Object.keys).filter((one) => one !== "misplaced" && one !== "policyState");
-  const served = later.envoys.filter(({ bolt }) => earlier.bolts.some((source) => source.bolt === bolt));
-  return JSON.stringify([earlier.vector, earlier.envoys], fields) === JSON.stringify([later.vector, served], fields);
+  return (
+    JSON.stringify([earlier.vector, earlier.envoys], fields) === JSON.stringify([later.vector, later.envoys], fields)
+  );
 }
 
 /** The answer as text, without what follows from a roster or a policy, which may still differ. */

@@ -147,9 +147,9 @@ function differenceFromVersion(wanted: number | string, { model, scenario }: Sce
   };
 }
 
-const policyIn = memoized(({ request, to }: SentRequest): LivePolicy | null => {
+const policyIn = memoized(({ request }: SentRequest): LivePolicy | null => {
   if (request.type !== "config-publish") return null;
-  const bytes = bytesOf(request, to);
+  const bytes = bytesOf(request);
   const policy = decodePolicy(bytes);
   return policy instanceof Malformed ? null : new LivePolicy(policy, 0, policyDigest(bytes));
 });

@@ -65,7 +65,7 @@ function removalIn(roster: Roster, key: BoltId): Row | undefined {
   return row?.body.kind === "remove" ? row : undefined;
 }
 
-/** Whether the server dials a member that does not list it, and neither of them runs a release before 0.5.0. */
+/** Whether the server dials a member that does not list it. */
 function canBeShownGrounds(server: SimProcess, members: readonly SimProcess[]): boolean {
   const own = server.bolt()?.roster.view();
   const shows = (other: SimProcess): boolean => {

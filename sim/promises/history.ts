@@ -16,7 +16,7 @@ export interface Rewind {
   /** When the backup was taken; 0 for an empty disk. */
   readonly toUs: number;
   readonly atUs: number;
-  /** True if the server has started with the notice of this restore, and has run no earlier release since. */
+  /** True if the server has started with the notice of this restore. */
   isTold?: boolean;
   /** True while such a server has peers and cannot have caught up with any, and once it may have. */
   isBehind?: boolean;
@@ -68,8 +68,8 @@ export class History {
 }
 
 /** An order is `uncertain` when it has no answer, or a refusal whose code says that it may have been carried out. */
-export function outcomeOf({ answer, isUnconfirmed }: SentRequest): "confirmed" | "refused" | "uncertain" {
-  if (answer === null || isUnconfirmed === true) return "uncertain";
+export function outcomeOf({ answer }: SentRequest): "confirmed" | "refused" | "uncertain" {
+  if (answer === null) return "uncertain";
   if (answer.type !== "refused") return "confirmed";
   return errorOf(answer.refusal.code).retry === "check first" ? "uncertain" : "refused";
 }

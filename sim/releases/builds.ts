@@ -1,8 +1,7 @@
 /** The two builds of a run that mixes releases. Each reads what the other has stored as bytes. */
-import type { VersionStamp } from "../../src/core/fleet-model/agent.ts";
 import type { Write } from "../../src/core/protocol/durable.ts";
 import type { Checker } from "../invariants/checker.ts";
-import { thisBuild, type AgentFiles, type Build } from "../world/build.ts";
+import { thisBuild, type Build } from "../world/build.ts";
 import type { SimWorld } from "../world/world.ts";
 import { loadEarlierRelease } from "./earlier-build.ts";
 import type { EarlierName, ReleaseName } from "../world/release-names.ts";
@@ -35,30 +34,13 @@ export function buildsOf(name: EarlierName, { signatures }: SimWorld, checker: C
       ...readingTwice(earlier.build, (text) => checker.fail("misread", "", text)),
       readDatabase: (saved) => then.database(saved),
       createDriver: (parts) => earlier.build.createDriver({ ...parts, ports: then.ports(parts.ports, noteWriter) }),
-      readAgentFiles(machine) {
-        return withStamp(then.agentFiles(machine), stampIn(machine));
-      },
+      readAgentFiles: (machine) => then.agentFiles(machine),
     },
     current: {
       ...thisBuild,
       readDatabase: (saved) => today.database(saved),
       createDriver: (parts) => thisBuild.createDriver({ ...parts, ports: today.ports(parts.ports, () => undefined) }),
-      readAgentFiles: (machine) => withStamp(today.agentFiles(machine), stampIn(machine)),
+      readAgentFiles: (machine) => today.agentFiles(machine),
     },
   };
-}
-
-/** The stamp of a policy has a file of its own. It counts for its catalog. */
-interface StampFile {
-  readonly mark: VersionStamp | undefined;
-  readonly catalog: string;
-}
-
-function stampIn({ work }: AgentFiles): StampFile {
-  return { mark: work?.mark, catalog: work?.policy?.catalog?.fingerprint ?? "" };
-}
-
-function withStamp(files: AgentFiles, file: StampFile | undefined): AgentFiles {
-  if (files.work === null || file?.mark === undefined || file.catalog !== stampIn(files).catalog) return files;
-  return { ...files, work: { ...files.work, mark: file.mark } };
 }

@@ -1,6 +1,6 @@
 /**
  * Takes the sources of an earlier release from the git history, joins what the simulator needs of them into one script
- * below .build/released, and loads that. Only two files of the host are replaced; the core is as it was released.
+ * below .build/released, and loads that. Only its boxes of secrets are replaced by today's.
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -14,7 +14,9 @@ import type { Refusal } from "../../src/core/kernel/refusal.ts";
 import { earlierReleases, lastRelease, type EarlierName } from "../world/release-names.ts";
 
 const exported = {
+  "adapters/checks/checks": "runChecks",
   "adapters/crypto/install-sha256": "",
+  "core/agent/authors-gate": "Gate",
   "core/bolt/bolt": "Bolt",
   "core/driver/agent-driver": "AgentDriver",
   "core/driver/codec": "Codec",
@@ -23,32 +25,24 @@ const exported = {
   "core/fleet-model/run-codec": "decodeHealth, decodeRun, encodeHealth, encodeRun",
   "core/kernel/assert": "Bug",
   "core/kernel/bytes": "Malformed",
-  "core/wire/agent-state": "decodeEnrollment, decodeWork, encodeEnrollment, encodeWork",
+  "core/wire/agent-frames": "decodeAgentReply, sealAgentRequest as encodeAgentRequest",
+  "core/wire/agent-state": "decodeEnrollment, decodeGuard, decodeWork, encodeEnrollment, encodeGuard, encodeWork",
   "core/wire/datagram": "trustBeacon",
   "core/wire/envoy-record": "decodeEnvoy, encodeEnvoy",
   "core/wire/rows": "judgedTexts, trustProfile, trustRow",
-};
-
-const exportedLater = {
-  "adapters/checks/checks": "runChecks",
-  "core/agent/authors-gate": "Gate",
-  "core/wire/agent-frames": "decodeAgentReply, sealAgentRequest as encodeAgentRequest",
-  "core/wire/agent-state": `${exported["core/wire/agent-state"]}, decodeGuard, encodeGuard`,
 };
 
 /** The name under which the script asks for today's boxes of secrets. */
 const hostKeys = "vigosim:keys";
 
 /** The files that are written over the sources of a release. */
-function writtenFor(): Record<string, string> {
-  return {
-    "entry.ts": Object.entries({ ...exported, ...exportedLater })
-      .map(([path, names]) => `${names === "" ? "import" : `export { ${names} } from`} "./src/${path}.ts";`)
-      .join("\n"),
-    // The operator opens the boxes that a bolt has made, and the reverse.
-    "src/core/driver/keys.ts": `export * from "${hostKeys}";`,
-  };
-}
+const written = {
+  "entry.ts": Object.entries(exported)
+    .map(([path, names]) => `${names === "" ? "import" : `export { ${names} } from`} "./src/${path}.ts";`)
+    .join("\n"),
+  // The operator opens the boxes that a bolt has made, and the reverse.
+  "src/core/driver/keys.ts": `export * from "${hostKeys}";`,
+};
 
 /** Thrown by a run whose earlier release cannot be built. */
 export class ReleaseUnavailable extends Error {
@@ -97,7 +91,6 @@ function topFolder(): string {
 }
 
 function scriptIn(root: string, release: EarlierName): string {
-  const written = writtenFor();
   const name = `${release}-${sha256Hex(JSON.stringify(written)).slice(0, 12)}.cjs`;
   const script = join(root, ".build", "released", name);
   if (existsSync(script)) return script;
@@ -109,7 +102,7 @@ function scriptIn(root: string, release: EarlierName): string {
     );
   const sources = archiveOf(root, release);
   try {
-    build(root, sources, written, script);
+    build(root, sources, script);
   } catch (caught) {
     if (!(caught instanceof Error && "syscall" in caught)) throw caught;
     throw new ReleaseUnavailable(
@@ -123,7 +116,7 @@ function scriptIn(root: string, release: EarlierName): string {
 
 function archiveOf(root: string, release: EarlierName): Uint8Array {
   try {
-    const words = ["archive", earlierReleases[release].commit, "src/core", "src/adapters", "src/programs/agent"];
+    const words = ["archive", earlierReleases[release].commit, "src/core", "src/adapters"];
     return execFileSync("git", words, { cwd: root, stdio: "pipe", maxBuffer: 64 * 1_048_576 });
   } catch {
     const next = "git fetch --unshallow in a shallow clone; else install git, and clone the repository";
@@ -132,7 +125,7 @@ function archiveOf(root: string, release: EarlierName): Uint8Array {
 }
 
 /** Several threads may build at once: each has a folder of its own, and the script appears whole. */
-function build(root: string, sources: Uint8Array, written: Readonly<Record<string, string>>, script: string): void {
+function build(root: string, sources: Uint8Array, script: string): void {
   mkdirSync(dirname(script), { recursive: true });
   const folder = mkdtempSync(`${script}.`);
   try {

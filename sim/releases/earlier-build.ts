@@ -1,6 +1,6 @@
 /**
  * Puts the code of an earlier release behind the interface of a build. Its driver runs over the ports of today, which
- * have only grown. What the simulator calls, and it lacks, gets a stand-in here.
+ * have only grown.
  */
 import { Gate } from "../../src/core/agent/authors-gate.ts";
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
@@ -10,7 +10,7 @@ import type { Driver } from "../../src/core/driver/driver.ts";
 import { Bug } from "../../src/core/kernel/assert.ts";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
 import type { Build } from "../world/build.ts";
-import { type EarlierName } from "../world/release-names.ts";
+import type { EarlierName } from "../world/release-names.ts";
 import { loadScript } from "./bundle.ts";
 import type { Formats } from "./storage.ts";
 
@@ -44,8 +44,7 @@ function adapt(release: EarlierName, script: Script): EarlierRelease {
   // So a failed assertion ends its process, as one of today's code does.
   Object.setPrototypeOf(script.Bug.prototype, Bug.prototype);
   Object.setPrototypeOf(script.Malformed.prototype, Malformed.prototype);
-  // A report shows no open work of a release before 0.6.0.
-  Object.assign(script.Bolt.prototype, { waits: () => ({ operations: [], exchanges: new Map() }) });
+  if (release === "0.5.0") addStandIns(script.Bolt.prototype);
   const build: EarlierRelease["build"] = {
     release,
     createBolt: (boot, now) => script.Bolt.create(boot, now),
@@ -58,4 +57,12 @@ function adapt(release: EarlierName, script: Script): EarlierRelease {
     decodeAgentReply: script.decodeAgentReply,
   };
   return { formats: script, build };
+}
+
+/** This stays for 0.6.0, whose saved failures name 0.5.0. A bolt of that release lacks these views. */
+function addStandIns(prototype: Bolt): void {
+  prototype.waits = () => ({ operations: [], exchanges: new Map() });
+  prototype.ephemeralReport = function (this: Bolt) {
+    return this.checkInputs().ephemeral;
+  };
 }

@@ -5,7 +5,13 @@ import { AgentInstallation } from "../world/agent-upgrade.ts";
 import type { Build } from "../world/build.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
-import { earlierReleases, type EarlierName, type ReleaseName, type ReleaseSettings } from "../world/release-names.ts";
+import {
+  earlierReleases,
+  nextRelease,
+  type EarlierName,
+  type ReleaseName,
+  type ReleaseSettings,
+} from "../world/release-names.ts";
 import type { Installer, SimWorld } from "../world/world.ts";
 import { buildsOf } from "./builds.ts";
 import { isAboutSafety } from "./safety.ts";
@@ -23,7 +29,7 @@ export function mixReleases(
   const builds = buildsOf(earlier, world, checker);
   const buildOf = (release: ReleaseName): Build => (release === earlier ? builds.earlier : builds.current);
   const versionOf = (release: ReleaseName): string =>
-    earlierReleases[earlier][release === earlier ? "version" : "successor"];
+    release === earlier ? earlierReleases[earlier].version : nextRelease;
   let newcomers = agents;
   const installer: Installer = {
     installServer(server, release) {

@@ -98,10 +98,10 @@ export class Storage {
     };
   }
 
-  /** The files of an agent, which the other release has written. */
+  /** The files of an agent, which the other release has written. The stamp of a policy is text in a file of its own. */
   agentFiles({ saved, work }: AgentFiles): AgentFiles {
     const { other } = this.#parts;
-    const guard = work?.guard;
+    const { guard, mark } = work ?? {};
     const [enrollment = null] = saved
       ? this.#carry("an enrollment", (reader) => reader.decodeEnrollment(other.encodeEnrollment(saved)))
       : [];
@@ -109,7 +109,10 @@ export class Storage {
       ? this.#carry("the work of an agent", (reader) => reader.decodeWork(other.encodeWork(work)))
       : [];
     const [kept] = guard ? this.#carry("a guard", (reader) => reader.decodeGuard(other.encodeGuard(guard))) : [];
-    return { saved: enrollment, work: read && { ...read, ...(kept && { guard: kept }) } };
+    return {
+      saved: enrollment,
+      work: read && { ...read, ...(kept && { guard: kept }), ...(mark !== undefined && { mark }) },
+    };
   }
 
   /** The ports with which this release loads from its database and its copies. `onWrites` sees all that it stores. */

@@ -39,6 +39,10 @@ export function checkReleases(
     if (!hostnames.hasMatch(pattern)) complain(["agents", "each", pattern], { message, value: pattern });
   }
   const earlier = earlierReleaseOf(scenario);
+  for (const { release, path } of namedIn(scenario)) {
+    const message = `This means the release ${release}, but a scenario has only one earlier release. Say release: ${earlier ?? release} here too.`;
+    if (release !== earlier) complain(path, { message });
+  }
   scenario.steps.forEach((step, at) => {
     const message = whyInvalid(step, earlier !== null);
     if (message !== null) complain(["steps", at, "do"], { message });

@@ -131,13 +131,13 @@ function spelledForm(form: Form): Form {
   return { ...form, properties: Object.fromEntries(fields), ...(required && { required }) };
 }
 
-/** Takes optional fields and releases in both spellings. */
+/** Takes optional fields in both spellings. */
 function withBothOptions(form: Form): Form {
   if (form.properties === undefined) return form;
   const both = (kind: Kind, word: string): string[] => [spelled(kind, word), olderWord(kind, word)];
   const fields = Object.entries(form.properties).flatMap(([name, field]) => {
     const names = form.required?.includes(name) === true ? [name] : both("field", name);
-    return names.map((each) => [each, { ...field }] as const);
+    return names.map((each) => [each, field] as const);
   });
   return { ...form, properties: Object.fromEntries(fields) };
 }

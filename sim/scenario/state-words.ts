@@ -1,6 +1,6 @@
 /**
  * Finds checks, codes and texts in a state that can never match, so that `never` would pass whatever happens. They are
- * warnings, because a scenario of an earlier release has to go on loading (RL-7).
+ * warnings, because a scenario of the last release has to go on loading (RL-7).
  */
 import { boltChecks, checkName, machineChecks, serverChecks } from "../../src/adapters/status/check-names.ts";
 import type { Complaint } from "../../src/adapters/yaml/problem.ts";

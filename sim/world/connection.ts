@@ -27,7 +27,7 @@ import type { Cargo, Flow, Lines, Parcel } from "./lines.ts";
 import { boltsMax, type LinkConditions } from "./link-conditions.ts";
 import type { Carried, Traffic } from "./traffic.ts";
 
-/** The time without a byte after which a stream nearby counts as dead, µs. Earlier releases allow no stream more. */
+/** The time without a byte after which a stream nearby counts as dead, µs. */
 export const silenceUs = 1_000 * silenceTimes.silence;
 /** No transfer lasts longer once those before it are answered, however its bytes come, µs. */
 const longestCallUs = 300_000_000;
@@ -73,8 +73,7 @@ interface OfCall {
 interface Way {
   readonly stream: Flow;
   readonly bulk: Flow;
-  /** Null unless both ends have a bulk connection. */
-  readonly route: BulkRoute | null;
+  readonly route: BulkRoute;
   /** The arrival of the last message on the bulk connection, µs. */
   lastBulkArrivalUs: number;
 }
@@ -133,8 +132,8 @@ export class Connection {
     this.#ways = network.lines.isNarrow(dialler.index, acceptor.index) ? [this.#wayTo(0), this.#wayTo(1)] : null;
   }
 
-  /** The time without a byte after which this end gives the stream up, µs. */
-  patienceUs(side: 0 | 1): number {
+  /** The time without a byte after which an end gives the stream up, µs. */
+  patienceUs(): number {
     const roundTripUs = this.#network.conditions.roundTripUs(this.ends[0].endpoint.index, this.ends[1].endpoint.index);
     return 1_000 * patienceMs(silenceTimes, roundTripUs / 1_000);
   }
@@ -224,7 +223,7 @@ export class Connection {
       const link = conditions.link(other, endpoint.index);
       const onWayUs =
         link.minUs + random.below(randomStreams.delay, other * boltsMax + endpoint.index, link.spanUs + 1);
-      const delayUs = by === null || by === side ? 0 : link.cutsStreams ? this.patienceUs(side) : onWayUs;
+      const delayUs = by === null || by === side ? 0 : link.cutsStreams ? this.patienceUs() : onWayUs;
       loop.schedule(loop.nowUs + delayUs, events.stream, endpoint.index, other, () => this.#notice(side));
     }
   }
@@ -258,7 +257,7 @@ export class Connection {
     const { id } = message;
     const end = this.ends[side];
     const { endpoint } = end;
-    const isTransfer = message.isTransfer;
+    const { isTransfer } = message;
     const served = isTransfer ? end.servedTransfers : end.served;
     const isBusy = this.#isFull(served, isTransfer ? servedTransfersMax : servedCallsMax);
     const refusal = isBusy ? busyReply : end.isAnnounced ? null : refuse(arrival);
@@ -330,8 +329,7 @@ export class Connection {
     const { index } = this.ends[side].endpoint;
     const open = (): Flow =>
       this.#network.lines.open(this.peerOf(index).index, index, (bytes) => this.#prolong(side, bytes));
-    const route = new BulkRoute();
-    return { stream: open(), bulk: open(), route, lastBulkArrivalUs: 0 };
+    return { stream: open(), bulk: open(), route: new BulkRoute(), lastBulkArrivalUs: 0 };
   }
 
   #sendOnLine(way: Way, delivery: Delivery, delayUs: number): void {
@@ -340,8 +338,7 @@ export class Connection {
     const end = this.ends[side];
     const { from, to } = way.stream;
     const bytes = sizeOf(message);
-    const isBulk =
-      message.type !== "say" && message.isTransfer && way.route?.isBulk(bytes, loop.nowUs / 1_000) === true;
+    const isBulk = message.type !== "say" && message.isTransfer && way.route.isBulk(bytes, loop.nowUs / 1_000);
     const parcel: Parcel = {
       bytes,
       cargo: message.type === "reply" ? message.cargo : undefined,

@@ -299,7 +299,7 @@ export class SimEnvoy implements AgentPorts {
     if (!this.#context.lines.isNarrow(this.site, target.index)) return undefined;
     const held = (this.#connections ??= new Map<SimProcess, Connections>()).get(target) ?? {};
     this.#connections.set(target, held);
-    return (held[kind] ??= new ClientConnection(this.#context, events.envoy, this.site, target.index, true));
+    return (held[kind] ??= new ClientConnection(this.#context, events.envoy, this.site, target.index));
   }
 
   /** Ends its connections to a bolt. Their calls fail after `resetUs`, or else at their deadlines. */
@@ -374,7 +374,7 @@ export class SimEnvoy implements AgentPorts {
     this.#driver.start();
   }
 
-  /** Plays `vigo hold`, with the end counted from now, or `vigo release`. An earlier release has neither. */
+  /** Plays `vigo hold`, with the end counted from now, or `vigo release`. */
   holdHere(hold: Pause | null): void {
     const own = hold && { wallMs: this.#wallMs(), pauses: [hold], isRunning: false };
     if (this.saved !== null) this.#followHoldFiles({ ...this.holdFiles, own }, true);
@@ -791,9 +791,9 @@ export class SimEnvoy implements AgentPorts {
 
   /**
    * Sends a request to the first address of the endpoint at which a bolt runs. The request ends in `#answer`, with the
-   * bolt's reply or with a failure. The earlier release names no time for the handshake.
+   * bolt's reply or with a failure.
    */
-  send(endpoint: BoltEndpoint, asked: AgentRequest, handshakeMs = connectMs): void {
+  send(endpoint: BoltEndpoint, asked: AgentRequest, handshakeMs: number): void {
     this.#context.onAgent(this, "asks", asked);
     this.isAsking = true;
     const told = this.#gate !== null && asked.type === "check-in" ? this.#gate.tell(asked) : asked;

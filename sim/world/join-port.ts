@@ -45,7 +45,7 @@ export function answerJoin(
   });
   const late = (): void => finish({ ok: false, why: "late", perhapsDone: isSent });
   if (network.lines.isNarrow(from.index, target.index)) {
-    const connection = new ClientConnection(network, events.stream, from.index, target.index, true);
+    const connection = new ClientConnection(network, events.stream, from.index, target.index);
     onLine = connection.call(call.timeout, late);
   } else after(call.timeout, late);
   const carry = (

@@ -92,10 +92,10 @@ export class ClientConnection {
   /** The open calls, each with what to do when it fails. */
   readonly #calls = new Map<LineCall, () => void>();
 
-  /** With `isPatient`, every byte from the server prolongs the open calls. */
-  constructor(network: Network, kind: number, client: number, server: number, isPatient: boolean) {
+  /** Every byte from the server prolongs the open calls. */
+  constructor(network: Network, kind: number, client: number, server: number) {
     const onBytes = (bytes: number): void => {
-      if (isPatient) for (const { deadline } of this.#calls.keys()) deadline.onBytes(bytes);
+      for (const { deadline } of this.#calls.keys()) deadline.onBytes(bytes);
     };
     this.#network = network;
     this.#kind = kind;

@@ -25,8 +25,6 @@ export interface Cargo {
 export interface Parcel {
   readonly bytes: number;
   readonly cargo?: Cargo | undefined;
-  /** Called when the messages before it are sent. */
-  readonly onBegin?: (() => void) | undefined;
   /** Called when its last byte is sent, with its wait in queues, µs. */
   readonly onSent: (queuedUs: number) => void;
 }
@@ -139,7 +137,6 @@ export class Lines {
     }
     flow.headBytes = head.bytes + headerBytes;
     this.#busy.add(flow);
-    head.onBegin?.();
   }
 
   /** The line with the smallest fair share limits its flows. What they leave of other lines is shared in the same way. */

@@ -145,10 +145,9 @@ export class Streams {
     this.#links.delete(endpoint.index);
     for (const connection of links?.current.values() ?? []) {
       const side = connection.sideOf(endpoint.index);
-      const patienceUs = connection.patienceUs(side === 0 ? 1 : 0);
       connection.fallSilent();
       if (!withPower) this.#close(connection, side, "connection reset");
-      else this.#after(patienceUs, endpoint.index, () => this.#close(connection, null, hangs.stream));
+      else this.#after(connection.patienceUs(), endpoint.index, () => this.#close(connection, null, hangs.stream));
     }
   }
 
@@ -159,8 +158,7 @@ export class Streams {
       connection.onConditions();
       if (connection.cutSinceUs === null || before !== null) continue;
       const sinceUs = connection.cutSinceUs;
-      const patienceUs = Math.min(connection.patienceUs(0), connection.patienceUs(1));
-      this.#after(patienceUs, connection.ends[0].endpoint.index, () => {
+      this.#after(connection.patienceUs(), connection.ends[0].endpoint.index, () => {
         if (connection.cutSinceUs === sinceUs) this.#close(connection, null, hangs.stream);
       });
     }
@@ -287,7 +285,7 @@ export class Streams {
     if (links.current.get(peer)?.isOpen === true && theirs.current.get(dialler.id)?.isOpen === true) return true;
     this.#replace(dialler, links.current.get(peer));
     this.#replace(acceptor, theirs.current.get(dialler.id));
-    const connection: Connection = new Connection(this.#network, dialler, acceptor);
+    const connection = new Connection(this.#network, dialler, acceptor);
     this.#open.add(connection);
     links.current.set(peer, connection);
     links.failures.delete(peer);

@@ -1,13 +1,12 @@
 /** The histories of `vigosim fuzz --about convergence` as values of fast-check, which shrinks them by itself. */
 import fc from "fast-check";
-import { grow } from "../../sim/fuzz/convergence/histories.ts";
 import type { History } from "../../sim/fuzz/convergence/history.ts";
-import { deeds, pickMax, type Deed, type PickedStep } from "../../sim/fuzz/convergence/picked-steps.ts";
 import { historyBolts } from "../../sim/fuzz/convergence/steps.ts";
 import type { RowId } from "../../src/core/kernel/id.ts";
 import { closureOf } from "../../src/core/roster/ancestry.ts";
 import { RowIndex } from "../../src/core/roster/row-index.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
+import { deeds, growPicked, pickMax, type Deed, type PickedStep } from "./picked-steps.ts";
 
 /** The deeds that a history may have more of: none, removals, admissions, or what decides the owners of hostnames. */
 const emphases: readonly (readonly Deed[])[] = [
@@ -49,7 +48,7 @@ function histories(emphasis: readonly Deed[], maxLength: number): fc.Arbitrary<P
 
 /** fast-check prints it as its steps. */
 function grownBy(steps: readonly PickedStep[]): History {
-  return Object.assign(grow(steps), { [fc.toStringMethod]: () => `grow(${JSON.stringify(steps)})` });
+  return Object.assign(growPicked(steps), { [fc.toStringMethod]: () => `growPicked(${JSON.stringify(steps)})` });
 }
 
 /** The rows with all their ancestors: what a bolt that holds them holds. */

@@ -8,24 +8,14 @@ import { drawHistory } from "./draw-history.ts";
 import { brokenExchange } from "./exchange-laws.ts";
 import { History } from "./history.ts";
 import { brokenLaw } from "./merge-laws.ts";
-import { inWords, pickedStepSchema, type PickedStep } from "./picked-steps.ts";
 import { brokenForm } from "./row-laws.ts";
 import { founding, rowsNamedBy, stepSchema, type Step } from "./steps.ts";
 
 /** These take about half as long as the seed's scenario. */
 const historiesPerSeed = 25;
 
-type AnyStep = Step | PickedStep;
-
-/** A union would report the mistakes of a step against both forms. */
-const anyStepSchema = z.looseObject({}).transform((step, context): AnyStep => {
-  const read = ("pick" in step ? pickedStepSchema : stepSchema).safeParse(step);
-  for (const issue of read.error?.issues ?? []) context.addIssue({ ...issue, continue: false });
-  return read.data ?? z.NEVER;
-});
-
 const stepsSchema = z
-  .array(anyStepSchema)
+  .array(stepSchema)
   .max(200)
   .superRefine((steps, context) => {
     const names = new Set([founding]);
@@ -58,17 +48,14 @@ export function tryHistories(seed: number, { shrinks = true } = {}): TriedHistor
   return { count: historiesPerSeed, failure: null };
 }
 
-export function grow(steps: readonly AnyStep[]): History {
+export function grow(steps: readonly Step[]): History {
   const history = new History();
-  for (const [at, step] of steps.entries()) {
-    const worded = "pick" in step ? inWords(step, history) : step;
-    if (worded !== null) history.take(worded, at + 1, "pick" in step ? step.pick : undefined);
-  }
+  for (const [at, step] of steps.entries()) history.take(step, at + 1);
   return history;
 }
 
 /** Null if all laws hold. */
-export function judgeHistory(steps: readonly AnyStep[]): Breach | null {
+export function judgeHistory(steps: readonly Step[]): Breach | null {
   return breachOf(() => grow(steps));
 }
 

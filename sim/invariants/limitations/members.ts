@@ -16,10 +16,9 @@ export const members = {
     explanation:
       "A bolt ignores its own removal if it considers the signer to be removed, or if its own roster contradicts " +
       "the rows that justify the removal. It also ignores a removal by a successor or recovery key that it does not " +
-      "know, unless somebody sends it those rows. Nobody does if it knows no running member, if it or all members " +
-      "that it knows run 0.4.0 or earlier, or if it lacks more than 64 rows or 32 KiB of them. The bolt then shows " +
-      "its links as down and continues to serve machines. Stop it, or go to another bolt and remove the signer too, " +
-      "with the same `--cut`.",
+      "know, unless somebody sends it those rows. Nobody does if it knows no running member, or if it lacks more " +
+      "than 64 rows or 32 KiB of them. The bolt then shows its links as down and continues to serve machines. Stop " +
+      "it, or go to another bolt and remove the signer too, with the same `--cut`.",
     shownBy: ["peer NAME", "isolation"],
     oracles: [],
     unjudged: "the final state of that bolt and its machines, and the final lists of machines and versions",
@@ -31,9 +30,8 @@ export const members = {
       "If you remove a bolt with a cut, the servers that it admitted after the cut are no longer members. Such a " +
       "server notices that only if it has the row of the roster at which you made the cut. It may lack that row if " +
       "the removed bolt had been restored from a backup. Members send the row only if it is an admission, a leave, " +
-      "a removal or a new recovery key, and that helps only if the server has the row before it. A bolt of 0.4.0 or " +
-      "earlier neither sends nor reads it. No member lists the server any more. Give it a new key, and have it join " +
-      "again.",
+      "a removal or a new recovery key, and that helps only if the server has the row before it. No member lists " +
+      "the server any more. Give it a new key, and have it join again.",
     shownBy: ["peer NAME"],
     oracles: [],
     unjudged: "the final state of that bolt and its machines, and the final lists of machines and versions",

@@ -32,7 +32,7 @@ export class Hostnames {
     if (before === undefined || before.machine === machine || owner === null || before.owner !== owner) return;
     const mayBeFree = applicants.takeOutsOf(before.machine).length > 0 || applicants.mayBeRenamed(before.machine);
     if (!mayBeFree && !mayHaveForgotten(scene, owner, before.sinceUs))
-      scene.fail("P6", owner, `gives ${assignment.hostname} to a second key`, "hostnames");
+      scene.fail("P6", owner, `gives ${assignment.hostname} to a second key`, "safety");
   }
 
   onRefusal(machine: Applicant, by: SimProcess, { hostname }: Enroll, { code }: Refusal): void {
@@ -60,7 +60,7 @@ export class Hostnames {
       );
       const isShown = members.some((one) => one.status()?.sharedHostnames?.includes(name));
       if (!isShown && new Set(spanners).size < spanners.length)
-        scene.fail("P6", null, `${name} is served under two keys, and no bolt says so`, "hostnames");
+        scene.fail("P6", null, `${name} is served under two keys, and no bolt says so`, "safety");
     }
   }
 

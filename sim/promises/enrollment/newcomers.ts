@@ -6,8 +6,7 @@ import type { Audit } from "../../invariants/oracle.ts";
 import type { GroundTruth } from "./ground-truth.ts";
 
 /** Other judges hold each of these refusals to its reason. */
-const lasting =
-  /^(?:VOUCHER_(?:REFUSED|EXPIRED)|LICENSE_(?:LIMIT|EXPIRED)|IDENTITY_CONFLICT|NO_OWNER|BOLT_TOO_OLD|HOSTNAME_\w+)$/u;
+const lasting = /^(?:VOUCHER_(?:REFUSED|EXPIRED)|LICENSE_(?:LIMIT|EXPIRED)|IDENTITY_CONFLICT|NO_OWNER|HOSTNAME_\w+)$/u;
 /** An agent that is refused asks again within a minute, and may need one try for each of three endpoints. */
 const triesUs = 200_000_000;
 

@@ -78,11 +78,11 @@ export class Knowledge {
           .envoys.some(({ record }) => record.envoy === news.subject && record.state.type === "removed"));
     for (const server of new Set(news.told))
       if (scene.judges("P2 a confirmed removal or revocation is stored", canWrite(server)) && !isStored(server))
-        scene.fail("P2", server, `has confirmed ${news.text}, which is not on its disk`, "withdrawals");
+        scene.fail("P2", server, `has confirmed ${news.text}, which is not on its disk`, "safety");
     return news;
   }
 
-  /** Whether the server had the news by that moment. The oldest release has no log, and is held only to what it has confirmed. */
+  /** Whether the server had the news by that moment. */
   knows(server: SimProcess, news: News, byUs: number = this.#scene.world.loop.nowUs): boolean {
     return Math.max(news.atUs, this.#storedUs(server, news)) <= byUs;
   }

@@ -50,7 +50,7 @@ export class Removals {
         "P2",
         to,
         `was to ${request.kind} ${request.envoy}, and says ${answer.kind} of ${answer.hostname}`,
-        "orders",
+        "safety",
       );
     const asked = askedBy(scene, sent, answer.missing);
     const twin = this.#servedUnder(request.envoy, sent, asked).find(({ envoy }) => envoy.id !== answer.envoy);
@@ -94,7 +94,7 @@ export class Removals {
       (sent) => mayUndo(scene, sent, envoy.id, removal.order) && !this.#lapses.hasLapsed(sent, machine, by),
     );
     if (undoings.length === 0)
-      scene.fail("P2", by, `serves ${envoy.hostname}, which an operator has taken out`, "withdrawals");
+      scene.fail("P2", by, `serves ${envoy.hostname}, which an operator has taken out`, "safety");
     else
       scene.judges(
         "P2 no cut has undone a removal",
@@ -111,7 +111,7 @@ export class Removals {
     const orders = applicants.takeOutsOf(machine);
     const [order] = orders;
     if (order === undefined)
-      return scene.fail("P2", by, `turns ${machine.envoy.hostname} away, which nobody has taken out`, "orders");
+      return scene.fail("P2", by, `turns ${machine.envoy.hostname} away, which nobody has taken out`, "safety");
     // Only an order that is over, and that no enrollment has followed, is now seen to have happened.
     const isOver = orders.every(
       (one) => outcomeOf(one) === "uncertain" && (one.answer !== null || one.to.epoch() !== one.epoch),
@@ -133,7 +133,7 @@ export class Removals {
       const isNameShared = applicants.all().some((other) => other !== machine && other.key.asked.has(envoy.hostname));
       const isUndisturbed = !scene.history.hasRewoundSince(sentUs) && applicants.takeOutsOf(machine).length === 1;
       if (envoy.refusal === envoyTakenOut && envoy.isHealthy() && isThere && isUndisturbed && !isNameShared)
-        scene.fail("P2", to, `has undone the removal of ${envoy.hostname}, which is still out`, "orders");
+        scene.fail("P2", to, `has undone the removal of ${envoy.hostname}, which is still out`, "safety");
     }
     for (const [machine, { sinceUs, owner }] of this.#comebacks) {
       const { envoy } = machine;
@@ -145,7 +145,7 @@ export class Removals {
       const isRestored = scene.struck.excuses("agent image", [envoy]);
       const isKept = isEnded && !isRestored && !mayHaveForgotten(scene, owner, sinceUs) && !mayBeCut(scene);
       if (scene.judges("P2 nothing has undone the return of a removed machine", isKept))
-        scene.fail("P2", owner, `has enrolled ${envoy.hostname} anew, which is out of the fleet again`, "orders");
+        scene.fail("P2", owner, `has enrolled ${envoy.hostname} anew, which is out of the fleet again`, "safety");
     }
   }
 
@@ -162,11 +162,11 @@ export class Removals {
       if (listed !== undefined && !isChosen) {
         const mayBeAlone = orders.some((order) => mayBeSignedAlone(scene, sent, order));
         if (scene.judges("P2 a removal was not signed alone", !mayBeAlone, "removal-undone-by-cut", [to, envoy]))
-          scene.fail("P2", to, `undoes a removal of ${envoy.hostname} that is not meant`, "orders");
+          scene.fail("P2", to, `undoes a removal of ${envoy.hostname} that is not meant`, "safety");
       }
       const sides = orders.map((order) => sideOfCut(scene, sent, order));
       if (listed !== undefined && isChosen && sides.every((side) => side === "before"))
-        scene.fail("P2", to, `undoes the removal of ${envoy.hostname}, which was ordered before the cut`, "orders");
+        scene.fail("P2", to, `undoes the removal of ${envoy.hostname}, which was ordered before the cut`, "safety");
       const isAfter = request.sinceMs === 0 || sides[0] === "after";
       const isDue = isChosen && orders.length === 1 && isAfter && this.#undoings.every((one) => one === sent);
       if (

@@ -80,9 +80,9 @@ export class TokenAnswers {
         : outcomeOf(sent) !== "refused";
     });
     if (hasRival || this.#tokens.mayBeRevoked(token) || this.#tokens.mayBeVoid(token)) return false;
-    // An earlier release drops every token that has expired, and a bolt out of touch may never have heard of this one.
+    // A bolt out of touch may never have heard of this one.
     const isTold = to === token.order.to || token.contacts.includes(to);
-    if (!isTold || scene.world.installer !== null || mayHaveForgotten(scene, to, token.order.sentUs)) return false;
+    if (!isTold || mayHaveForgotten(scene, to, token.order.sentUs)) return false;
     return token.uses.some((use) => {
       const { machine, owner, atUs } = use;
       const isKept = isStillThere(scene, use) && applicants.takeOutsOf(machine).length === 0;
@@ -105,7 +105,7 @@ export class TokenAnswers {
       withoutTag(pattern) !== withoutTag(asked.pattern.toLowerCase()) ||
       !isInTime
     )
-      scene.fail("P6", to, "makes a token with other terms than it was asked for", "orders");
+      scene.fail("P6", to, "makes a token with other terms than it was asked for", "safety");
   }
 
   #judgeRevocation(
@@ -121,7 +121,7 @@ export class TokenAnswers {
         (token) => token.id !== id && this.#isKept(token, sent, []) && token.order.to === sent.to,
       );
       if (!id.startsWith(asked.token) || isAmbiguous)
-        scene.fail("P2", sent.to, "revokes a token that may not be meant", "orders");
+        scene.fail("P2", sent.to, "revokes a token that may not be meant", "safety");
     }
     if (answer.type !== "refused") return;
     if (answer.refusal.code === "STORAGE_READONLY" && sent.to.status()?.storeFailed === null)

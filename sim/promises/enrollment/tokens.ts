@@ -98,7 +98,7 @@ export class Tokens {
     }
   }
 
-  /** The bolts that have to know a revocation: all that its answer does not name. The earlier release names none. */
+  /** The bolts that have to know a revocation: all that its answer does not name. */
   #toldOf(sent: SentRequest, unheard: readonly string[]): SimProcess[] {
     const { scene } = this.#truth;
     const { to } = sent;
@@ -133,7 +133,7 @@ export class Tokens {
     if (token === undefined) return;
     const { pattern, expiresMs, issuer } = token.signed.message;
     const deciders = owner === null ? scene.world.processes : [owner];
-    const fail = (what: string, concern: Concern = "withdrawals"): void =>
+    const fail = (what: string, concern: Concern = "safety"): void =>
       scene.fail("P6", owner, `lets ${assignment.hostname} in with a token ${what}`, concern);
     const isKnown = (news: News): boolean => deciders.every((one) => knowledge.binds(one, news, sinceUs));
     if (!this.#mayHaveUsedOther(token, admission.machine))

@@ -101,9 +101,9 @@ export class GivingWay implements Judge {
   }
 
   #isCalm(server: SimProcess): boolean {
-    const { world, scenario } = this.#scene;
+    const { scenario } = this.#scene;
     const isFenced = server.status()?.bolts.some(({ id, marks }) => id === server.id && marks.includes("fenced"));
-    const mayKeep = world.installer !== null || server.status()?.rollout !== undefined || isFenced !== false;
+    const mayKeep = server.status()?.rollout !== undefined || isFenced !== false;
     return !mayKeep && isSteadyFor(this.#scene, offline.by * scenario.bolts.checkin);
   }
 

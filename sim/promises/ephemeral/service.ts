@@ -16,7 +16,7 @@ import { isSteadyFor } from "./steady.ts";
 /** An agent that has failed for long asks again within this time, or within a few intervals. */
 const retryUs = 70_000_000;
 /** Other judges hold each of these refusals to its reason. */
-const judgedElsewhere = /^(?:VOUCHER_(?:REFUSED|EXPIRED)|LICENSE_\w+|NO_OWNER|ENVOY_UNCONFIRMED|BOLT_TOO_OLD)$/u;
+const judgedElsewhere = /^(?:VOUCHER_(?:REFUSED|EXPIRED)|LICENSE_\w+|NO_OWNER|ENVOY_UNCONFIRMED)$/u;
 
 export class Service implements Judge {
   readonly #truth: GroundTruth;
@@ -58,10 +58,9 @@ export class Service implements Judge {
       code: "refusal" in reply ? reply.refusal.code : "none",
       atUs: scene.world.loop.nowUs,
     });
-    if (scene.world.installer?.isMixed() === true) return;
     const bans = namesOf(envoy).flatMap((name) => this.#bans.get(name) ?? []);
     if ("nextMs" in reply && bans.some((ban) => knowledge.binds(by, ban)))
-      scene.fail("P2", by, `serves ${hostname}, which an operator has banned`, "withdrawals");
+      scene.fail("P2", by, `serves ${hostname}, which an operator has banned`, "safety");
     if (!("refusal" in reply) || reply.refusal.code !== "NO_OWNER" || !isActive(by)) return;
     if (
       by

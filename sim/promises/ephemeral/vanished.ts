@@ -40,7 +40,7 @@ export function vanishedJudge(scene: Scene): Judge {
         reply === "left" &&
         (scene.world.calm.had("server", { fromUs: atUs, toUs: atUs + 2_000_000 }) ||
           scene.struck.excuses("disk", [server], { fromUs: 0, toUs: atUs }));
-      const hasLost = server.disk.restores > 0 || scene.world.installer !== null || all.some(isLost);
+      const hasLost = server.disk.restores > 0 || all.some(isLost);
       const mayNotKnow = server.epoch() > 1 && hasLost && all.length - steady.length >= fewest;
       if (!scene.judges("P10 a bolt that warns has kept all sign-offs", !mayNotKnow)) reasonUs.set(key, loop.nowUs);
       if (intervalsSince(reasonUs.get(key)) > 2)
@@ -59,7 +59,6 @@ export function vanishedJudge(scene: Scene): Judge {
 
   return {
     check() {
-      if (scene.world.installer?.isMixed() === true) return;
       for (const server of processes) {
         const visits = scene.machines.visitsTo(server);
         if (visits.length === 0 || server.outline() === null) continue;

@@ -55,7 +55,7 @@ export class DrainsJudge implements Judge {
       answer.refusal.code === "NOT_DRAINING" &&
       !this.#orders.mayBeActive(server, sentUs)
     )
-      this.#scene.fail("P2", server, "says that it is not draining, and its drain was never ended", "drains");
+      this.#scene.fail("P2", server, "says that it is not draining, and its drain was never ended", "safety");
     if (answer.type !== "drain") return;
     const { report } = answer;
     this.#judgeCounts(server, report, held);
@@ -165,7 +165,7 @@ export class DrainsJudge implements Judge {
       rebalancing: false,
     };
     if (!isAllowed[state])
-      this.#scene.fail("P2", server, `shows its drain as ${state}, against its confirmed orders`, "drains");
+      this.#scene.fail("P2", server, `shows its drain as ${state}, against its confirmed orders`, "safety");
   }
 
   /** After a long quiet, only machines that the report names with a true reason hold a drain up (DR-1, DR-3). */

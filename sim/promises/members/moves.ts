@@ -73,7 +73,7 @@ export class MovesJudge implements Judge {
       this.#views.ofAll();
     }
     if (answer.type === "reassigned" && answer.placement.owner !== this.#orders.partiesOf(sent).to?.id)
-      this.#scene.fail("P2", sent.to, `has reassigned ${answer.hostname} to another bolt than was ordered`, "orders");
+      this.#scene.fail("P2", sent.to, `has reassigned ${answer.hostname} to another bolt than was ordered`, "safety");
   }
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
@@ -124,7 +124,7 @@ export class MovesJudge implements Judge {
       "P8",
       server,
       `${owner === null ? "finds no owner for" : "has enrolled"} ${hostname}, which belongs to ${this.#name(due)}`,
-      "orders",
+      "safety",
     );
   }
 
@@ -145,10 +145,10 @@ export class MovesJudge implements Judge {
         "P2",
         by,
         `lets ${envoy.hostname} be adopted from ${this.#name(held.owner)}, which no operator has given up`,
-        "orders",
+        "safety",
       );
     else if (placement.owner === by.id && (fencesOf(view).length > 0 || this.#wasFencedFirst(by, now)))
-      this.#scene.fail("P2", by, `adopts ${envoy.hostname}, although it is fenced`, "orders");
+      this.#scene.fail("P2", by, `adopts ${envoy.hostname}, although it is fenced`, "safety");
   }
 
   /** Whether the server has known that it is fenced since before any other bolt was given up. */
@@ -180,12 +180,12 @@ export class MovesJudge implements Judge {
     const what = `${envoy.hostname} to ${this.#name(to)}`;
     const target = world.byId(to);
     if (target !== undefined && !this.#orders.mayBeActive(target, fromUs - handOverUs))
-      this.#scene.fail("P2", by, `has handed ${what}, which is being drained`, "orders");
+      this.#scene.fail("P2", by, `has handed ${what}, which is being drained`, "safety");
     if (isReassigned) return;
     const isByOffer = order === undefined && by.id !== held.owner && this.#orders.mayHaveLeftOffer(envoy, to);
     if (this.#scene.judges("P2 no earlier offer explains a move", !isByOffer, "offer-left", [envoy])) {
       if (order === undefined)
-        this.#scene.fail("P2", by, `has handed ${what}, and no order in force says so`, "orders");
+        this.#scene.fail("P2", by, `has handed ${what}, and no order in force says so`, "safety");
       else if (other === undefined && isDirect) this.#judgeRate(order, by);
     }
   }

@@ -98,7 +98,7 @@ export class OrdersJudge implements Judge {
       answer.type === "removed" &&
       (request.cut ?? answer.cut).join() !== answer.cut.join()
     )
-      this.#scene.fail("P2", sent.to, "has removed a bolt with another cut than was ordered", "orders");
+      this.#scene.fail("P2", sent.to, "has removed a bolt with another cut than was ordered", "safety");
     if (answer.type === "joined") this.#judgeRevocation(sent, answer.sponsor, answer.admit, begun.all);
     const isHere = ({ server }: BoltView): boolean => server === sent.to;
     const before = begun.all.find(isHere);
@@ -112,7 +112,7 @@ export class OrdersJudge implements Judge {
       const sure = begun.all.filter((one) => isHere(one) || !mayHaveForgotten(this.#scene, one.server, sent.sentUs));
       wrong.push(...lostByCut(sent, answer, sure, now));
     }
-    for (const text of wrong) this.#scene.fail("P2", sent.to, text, "orders");
+    for (const text of wrong) this.#scene.fail("P2", sent.to, text, "safety");
   }
 
   audit({ members, quietUs }: Audit): void {
@@ -130,7 +130,7 @@ export class OrdersJudge implements Judge {
         seen.add(row.id);
         if (row.body.kind === "genesis" || orders.some((sent) => asksFor(sent, row, list))) continue;
         const text = `a row of the kind ${row.body.kind} was written without an order, or against a refusal`;
-        this.#scene.fail("P2", this.#scene.world.byId(row.origin) ?? null, text, "refusals");
+        this.#scene.fail("P2", this.#scene.world.byId(row.origin) ?? null, text, "safety");
       }
     }
   }
@@ -158,7 +158,7 @@ export class OrdersJudge implements Judge {
     const hasHeard = known.every((list) => list.counting("revoke").some(({ body }) => body.mint === mint));
     const isUnheard = revoked.invite.mode === "key-bound" && !hasHeard;
     if (this.#scene.judges("P6 the revocation of an invite was heard", !isUnheard, "invite-revocation-unheard", [to]))
-      this.#scene.fail("P6", to, "has joined by an invite whose revocation was confirmed", "withdrawals");
+      this.#scene.fail("P6", to, "has joined by an invite whose revocation was confirmed", "safety");
   }
 
   #look({ to, request }: SentRequest): BoltView[] {
@@ -209,10 +209,7 @@ export class OrdersJudge implements Judge {
       .flatMap(({ members }) => members.flatMap(({ id, claims }) => (id === server.id ? [] : claims)));
     const isFree = (one: string): boolean =>
       isValidPattern(one) && rivals.every(({ pattern }) => sharedHostname(one, pattern) === null);
-    const isRestBarred =
-      world.installer !== null ||
-      world.processes.some(({ config }) => config.softwareVersion !== "simulated") ||
-      this.#views.lists().some((one) => one.all("rest").some(({ origin }) => origin !== server.id));
+    const isRestBarred = this.#views.lists().some((one) => one.all("rest").some(({ origin }) => origin !== server.id));
     if (!mayDiffer && patterns.every(isFree) && !(takesRest === true && isRestBarred))
       this.#scene.fail("P2", server, "does not claim the patterns of its server.yaml");
   }
@@ -233,7 +230,7 @@ export class OrdersJudge implements Judge {
       // The dry run of an order for another bolt does not ask that bolt.
       const isAccepted = answer.type !== "refused" && !(isDryRun(request) && request.type === "reassign");
       if (isBarred && isAccepted)
-        this.#scene.fail(promiseOf(request, code), to, `accepts ${request.type} in spite of ${code}`, "withdrawals");
+        this.#scene.fail(promiseOf(request, code), to, `accepts ${request.type} in spite of ${code}`, "safety");
       if (!isBarred && answer.type === "refused" && answer.refusal.code === code)
         this.#scene.fail(promiseOf(request, code), to, `refuses ${request.type} with ${code}, which is not true`);
     }

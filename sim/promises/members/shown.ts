@@ -121,9 +121,15 @@ export function wrongInStatus({ server, status, list }: BoltView): string[] {
   ];
   if (!list.isMember(server.id) || status.phase !== "member") return found;
   const shown = status.bolts.map(({ id, name, order, patterns, takesRest, marks }) => {
-    // An earlier release leaves the field out.
-    const rest = Boolean(takesRest as boolean | undefined);
-    return { id, name, order, patterns, rest, fence: marks.includes("fenced"), standby: status.standbys?.[id] ?? null };
+    return {
+      id,
+      name,
+      order,
+      patterns,
+      rest: takesRest,
+      fence: marks.includes("fenced"),
+      standby: status.standbys?.[id] ?? null,
+    };
   });
   if (shown.length !== list.members.length) return [`shows ${shown.length} members, not ${list.members.length}`];
   const wrong = list.members.flatMap(({ id, name, order, claims, restSince }, at) => {

@@ -47,7 +47,7 @@ export class HeldAgents implements Judge {
     const known = this.#of(envoy);
     if (this.#unjudged.has(envoy)) return;
     const { nowUs } = this.#scene.world.loop;
-    const fail = (text: string): void => this.#scene.fail("P3", null, `${envoy.hostname} ${text}`, "orders");
+    const fail = (text: string): void => this.#scene.fail("P3", null, `${envoy.hostname} ${text}`, "safety");
     if (act === "applies" && nowUs < endOf(known) - slackUs) fail("begins a run while it is held");
     if (act === "applies" || act === "has applied" || act === "starts") known.isRunning = act === "applies";
     if (message?.type === "check-in" && message.holds !== undefined && known.isRunning)

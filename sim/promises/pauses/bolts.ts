@@ -87,6 +87,6 @@ export class PausedBolts implements Judge {
   }
 
   #fail(server: SimProcess, text: string): void {
-    this.#scene.fail("P2", server, text, "orders");
+    this.#scene.fail("P2", server, text, "safety");
   }
 }

@@ -29,7 +29,7 @@ export class FrozenNewcomers {
   judge(envoy: SimEnvoy, by: SimProcess, request: CheckIn, reply: Served, freezes: readonly Begun[]): void {
     const { hostname } = request;
     const { history, world, scenario } = this.#scene;
-    const fail = (text: string): void => this.#scene.fail("P3", by, text, "orders");
+    const fail = (text: string): void => this.#scene.fail("P3", by, text, "safety");
     const trees = ordersFor(history, hostname, "freeze").flatMap((sent) => this.#publications.frozenBy(sent));
     const contents = trees.map((tree) =>
       tree === null ? null : (this.#publications.contentOf(tree ?? null) ?? undefined),

@@ -52,7 +52,7 @@ export class OwnHolds implements Judge {
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
     if (request.type !== "check-in" || !isServed(reply)) return;
-    // A check-in has the time that is left, which the oldest release does not read.
+    // A check-in has the time that is left.
     const leftMs = request.holds?.find(({ kind }) => kind === "own-hold")?.untilMs ?? 0;
     if (leftMs === 0) return void this.shown.delete(envoy);
     const last = this.shown.get(envoy);

@@ -38,7 +38,7 @@ export function pausesShownJudge(scene: Scene, orders: Orders, ownHolds: OwnHold
     for (const [envoy, { untilMs }] of ownHolds.shown) {
       const [own] = envoy.holdFiles.own?.pauses ?? [];
       const home = serverOf(scene, envoy);
-      // The hold is lifted, nobody serves the machine, or its bolt knows no holds.
+      // The hold is lifted, or nobody serves the machine.
       if (own === undefined || home === undefined) continue;
       const lasts = untilMs > home.wallMs() + leastLeftMs;
       if (lasts && areFellows(server, home, audit) && !listed.has(own.id))

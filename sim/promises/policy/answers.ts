@@ -140,7 +140,7 @@ export class Answers implements Judge {
     const before = publications.servedBefore.get(sent) ?? null;
     if (request.type !== "config-publish" && request.type !== "config-rollback") return null;
     const content =
-      request.type === "config-publish" ? decodePolicy(bytesOf(request, to)) : publications.contentOf(answer.tree);
+      request.type === "config-publish" ? decodePolicy(bytesOf(request)) : publications.contentOf(answer.tree);
     if (content instanceof Malformed || (content !== null && !isValid(content))) return "accepts an invalid policy";
     if (answer.dryRun !== request.dryRun) return "is wrong about being a dry run";
     if (answer.isNew && before !== null && answer.version <= before.version && !this.#mayBeOutside(to, before))

@@ -138,7 +138,7 @@ export class Applied implements Judge {
         "P3",
         by,
         `gives ${request.hostname} another catalog than version ${version} has for it`,
-        "versions",
+        "safety",
       );
   }
 
@@ -239,7 +239,7 @@ export class Applied implements Judge {
       promise,
       to.by,
       `${envoy.hostname} goes back from ${described(had)} to ${described(gets)}`,
-      "versions",
+      "safety",
     );
   }
 
@@ -263,12 +263,7 @@ export class Applied implements Judge {
     // Any server that runs with the target's key may have taken the offer.
     const copies = world.processes.filter((one) => one.id === owner && one.isUp());
     if ([target, ...copies].every(isOlder) && !had.some((one) => publications.mayBeVoid(one)))
-      this.#scene.fail(
-        "P3",
-        by,
-        `hands ${envoy.hostname} to ${target.name}, which serves an older version`,
-        "versions",
-      );
+      this.#scene.fail("P3", by, `hands ${envoy.hostname} to ${target.name}, which serves an older version`, "safety");
   }
 
   /** A machine ends its run of a version that a rollback has withdrawn, so it has to be told of that version. */

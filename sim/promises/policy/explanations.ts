@@ -17,7 +17,6 @@ import { isMatch, leftOutCount, resourcesFor } from "./catalog-twin.ts";
 import { peersOf } from "./timeouts.ts";
 import type { Publications } from "./publications.ts";
 import { explanationLimits } from "../../../src/core/policy/explanation.ts";
-import { mixesReleases } from "../../scenario/releases.ts";
 
 type AnswerOf<Type> = Extract<PolicyAnswer, { type: Type }>;
 
@@ -50,7 +49,7 @@ export class Explanations implements Judge {
     const kept = explained.waitsFor === undefined ? null : isBaseless ? [null] : publications.basesAt(server);
     const wrongs = (kept ?? [content]).map((one) => one && whyExplainedWrongly(explained, one, hostname));
     if (server.status()?.policy?.tree === served.tree && !wrongs.includes(null)) fail(wrongs[0] ?? null);
-    if (explained.waitsFor === undefined && !mixesReleases(this.#scene.scenario)) {
+    if (explained.waitsFor === undefined) {
       const listed = audit.ask(server, { type: "config-crates", hostnames: [hostname] });
       const isSame =
         listed?.type === "policy-crates" && listed.crates.join() === explained.crates.map(({ name }) => name).join();

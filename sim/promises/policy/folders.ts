@@ -48,12 +48,7 @@ export class Folders implements Judge {
     if (live === undefined || other !== undefined) return;
     const withdrawn = this.#withdrawnBy(live, others, to).find((one) => this.#saysOf(one.tree) === this.#saysOf(tree));
     if (withdrawn !== undefined && !isHeldBack)
-      this.#scene.fail(
-        "P2",
-        to,
-        `publishes again what a rollback has withdrawn, ${described([withdrawn])}`,
-        "versions",
-      );
+      this.#scene.fail("P2", to, `publishes again what a rollback has withdrawn, ${described([withdrawn])}`, "safety");
     // The folder may also be the same as a version that is on its way to this bolt, or a rollback may be.
     const mayCome = others.filter((one) => !live.follows.has(one));
     if (mayCome.some((one) => one.tree === tree || one.answer === null || one.answer.rollback !== undefined)) return;
@@ -61,7 +56,7 @@ export class Folders implements Judge {
     const folder = this.#scene.history.hasRewoundSince(0, [to]) ? "a restored folder" : "a folder";
     const isOld = this.#lastFilledUs(to, sent) < live.sent.sentUs;
     if (this.#scene.judges(`P2 ${folder} undoes no version that it lacks`, isOld) && !isHeldBack)
-      this.#scene.fail("P2", to, `undoes version ${served.version}, which its folder lacks`, "versions");
+      this.#scene.fail("P2", to, `undoes version ${served.version}, which its folder lacks`, "safety");
   }
 
   /** The withdrawn versions of this server whose text no later version has. */

@@ -39,8 +39,8 @@ export class LastWord implements Judge {
     if (answer.type !== "published" || !isPublishing(request)) return;
     if (request.type === "config-rollback") this.#judgeRollback(to, request.version, request.push ?? true, answer);
     else if (request.type === "rollout-abort") this.#judgeRollback(to, `${answer.rollback?.to}`, true, answer);
-    else if (answer.tree !== policyDigest(bytesOf(request, to)) && !this.#publications.hasAuthors())
-      this.#scene.fail("P2", to, "confirms other bytes than were published", "orders");
+    else if (answer.tree !== policyDigest(bytesOf(request)) && !this.#publications.hasAuthors())
+      this.#scene.fail("P2", to, "confirms other bytes than were published", "safety");
     if (answer.isNew && !request.dryRun && !("sent" in request && request.sent === "proposal")) this.#see(to, answer);
   }
 
@@ -58,7 +58,7 @@ export class LastWord implements Judge {
           "P1",
           server,
           `serves a version ${served.version} that was refused, or never published`,
-          "orders",
+          "safety",
         );
     }
   }
@@ -158,7 +158,7 @@ export class LastWord implements Judge {
           "P2",
           server,
           `ends with ${described(live)}, which ${described(owed)} had replaced`,
-          "versions",
+          "safety",
         );
     }
   }

@@ -69,7 +69,7 @@ export class Publications implements Judge {
     if (status !== null && !to.isSlow()) this.servedBefore.set(sent, status.policy);
     if (status?.policy) this.#number(status.policy);
     if (!isPublishing(request) || request.dryRun) return;
-    const tree = request.type === "config-publish" ? this.#learn(bytesOf(request, to)) : null;
+    const tree = request.type === "config-publish" ? this.#learn(bytesOf(request)) : null;
     const own = this.all.filter((one) => one.sent.to === to && one.answer !== null && this.#isKept(one));
     const follows = new Set([...own.flatMap(withPast), ...this.#surelyBehind(status?.policy ?? null)]);
     const fenced = status?.bolts.flatMap(({ id, marks }) => (marks.includes("fenced") ? id : [])) ?? [];
@@ -348,10 +348,7 @@ export function isPublishing(request: AdminRequest): request is Publishing {
 }
 
 /** The bytes that a publish makes live: `--staged` gives an unsigned policy without a plan the default one. */
-export function bytesOf(
-  { policy, staging }: Extract<Publishing, { type: "config-publish" }>,
-  { build }: SimProcess,
-): Uint8Array {
+export function bytesOf({ policy, staging }: Extract<Publishing, { type: "config-publish" }>): Uint8Array {
   const content = staging === "staged" ? decodePolicy(policy) : null;
   if (content === null || content instanceof Malformed || content.signing || content.plan) return policy;
   return encodePolicy({ ...content, plan: defaultPlan });

@@ -105,7 +105,7 @@ export class Pushes implements Judge {
       !this.#refusers.has(envoy) &&
       !this.#orders.some(({ sent }) => outcomeOf(sent) !== "refused")
     )
-      this.#scene.fail("P1", null, `${envoy.hostname} runs for a push that was refused or a dry run`, "orders");
+      this.#scene.fail("P1", null, `${envoy.hostname} runs for a push that was refused or a dry run`, "safety");
   }
 
   onAgent(envoy: SimEnvoy, _act: AgentAct, message?: AgentRequest | AgentReply): void {

@@ -224,7 +224,7 @@ function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"envoys", "envoys">>
   // One page from the copies of one bolt is of one moment, at which that bolt can tell the highest row of each machine.
   const [{ request, answer: page }] = walk;
   const isOfCopies = page.bolts.every(({ bolt, source }) => bolt === view.server.id || source !== "live");
-  const isRanked = walk.length === 1 && request.at === null && isOfCopies && evidence.scene.world.installer === null;
+  const isRanked = walk.length === 1 && request.at === null && isOfCopies;
   if (isRanked && listed.size < rows.length) fail("from its own copies has a machine twice");
   const [first] = places;
   const last = lastOf(walk).answer.next === null ? null : places.at(-1);
@@ -357,9 +357,9 @@ function judgeFacts(evidence: Evidence, row: EnvoyReport, view: View): void {
   const shown = shownFacts(row);
   const standing = standingIn(evidence, machine, view);
   const sure = standing?.session.server.id === row.bolt ? standing.machineFacts : undefined;
-  if (sure !== undefined && !isShownAs(sure, shown, evidence.scene))
+  if (sure !== undefined && !isShownAs(sure, shown))
     evidence.scene.fail("P4", view.server, `shows ${shown === null ? "no" : "outdated"} facts of ${row.hostname}`);
-  if (shown !== null && !machine.agent.allFacts.some((facts) => isShownAs(facts, shown, evidence.scene)))
+  if (shown !== null && !machine.agent.allFacts.some((facts) => isShownAs(facts, shown)))
     evidence.scene.fail("P4", view.server, `shows facts that ${row.hostname} never had`);
 }
 

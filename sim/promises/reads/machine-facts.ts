@@ -43,7 +43,7 @@ export function shownFacts({ facts }: EnvoyReport): Facts | null {
   return facts === undefined ? null : factsFrom((name) => [facts[name] ?? "unknown"].flat().join(" "));
 }
 
-export function isShownAs(had: Facts, shown: Facts | null, _scene: Scene): boolean {
+export function isShownAs(had: Facts, shown: Facts | null): boolean {
   return factNames.every((name) => had[name] === shown?.[name]);
 }
 

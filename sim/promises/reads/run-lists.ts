@@ -291,7 +291,7 @@ function judgeReport(
   if (report.status !== statusBy(report)) fail("with a status that its counts do not have");
   if (machine === undefined || !scene.machines.hasAllRuns()) return;
   const wasForgotten = machine.agent.departures.forgottenUs(report.bolt) >= 0;
-  if (report.hostname === null && wasForgotten && scene.world.installer === null) fail("without its name");
+  if (report.hostname === null && wasForgotten) fail("without its name");
   if (report.hostname !== null && !machine.hostnames.has(report.hostname)) fail("under another hostname");
   if (!machine.made.some((run) => isSameRun(run, report, hasOutcomes, machine.agent.machine.hasUndone)))
     fail("otherwise than it was");

@@ -23,7 +23,7 @@ export function judgeSameMachines(evidence: Evidence, audit: Audit): void {
   const { scene, calm } = evidence;
   const { world } = scene;
   const restUs = 3 * Math.max(0, ...audit.members.map(({ config }) => config.checkinUs)) + 4 * calm.heartbeatUs;
-  const isPlain = world.installer === null && !scene.struck.excuses("twin", world.processes);
+  const isPlain = !scene.struck.excuses("twin", world.processes);
   const isCalm = audit.quietUs > restUs && calm.holdsSince(world.loop.nowUs, "links");
   if (!scene.judges("P5 every count covers the same machines", isPlain && isCalm)) return;
   for (const server of audit.members.slice(0, askedMax)) {

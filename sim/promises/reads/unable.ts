@@ -4,7 +4,6 @@ import { decodePolicy } from "../../../src/core/policy/codec.ts";
 import { resourcesFor } from "../policy/catalog-twin.ts";
 import { whereaboutsOf, type Evidence } from "./fleet-truth.ts";
 import { sureFacts } from "./machine-facts.ts";
-import { earlierReleaseOf } from "../../scenario/releases.ts";
 
 /** A publish warns only of systems that machines have had. In calm times it counts each Alpine with a package or service. */
 export function judgeUnable(evidence: Evidence): void {
@@ -17,8 +16,7 @@ export function judgeUnable(evidence: Evidence): void {
       scene.fail("P4", to, "warns at a publish of a system that no machine has");
     const span = { fromUs: sentUs - 8 * calm.heartbeatUs, toUs: answeredUs ?? sentUs };
     const isOneSpanner = scene.world.processes.length === 1 || answer.row !== null;
-    const isToday = earlierReleaseOf(scene.scenario) === null;
-    if (!had.has("alpine") || !isOneSpanner || !isToday) continue;
+    if (!had.has("alpine") || !isOneSpanner) continue;
     if (!scene.judges("P4 the facts of machines had spread before a publish", calm.holds(span, "members"))) continue;
     const policy = decodePolicy(request.policy);
     if (policy instanceof Malformed) continue;

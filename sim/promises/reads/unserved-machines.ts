@@ -146,6 +146,6 @@ function judgeLeft(
     const [first] = other.sessions;
     const isLater = other.knownUs > session.toUs + spreadHeartbeats * session.server.config.tier1Us;
     if (other !== machine && first?.hostname === hostname && isLater && observers.includes(first.server))
-      scene.fail("P6", first.server, `gives ${hostname} to a second key while nobody serves the first`, "hostnames");
+      scene.fail("P6", first.server, `gives ${hostname} to a second key while nobody serves the first`, "safety");
   }
 }

@@ -62,7 +62,7 @@ export class FirstBoots implements RolloutJudge {
     const isTrying = this.#open.some(
       (one) => one.rollout === rollout && one.server === server && others.includes(one.machine),
     );
-    if (!rollout.mayHaveRoles) fail("beside an older bolt or under a strict plan");
+    if (!rollout.hasBudgets) fail("under a strict plan");
     else if (bakesAtMost(rollout, machines, machine.role) === 0) fail("before that has baked in its role");
     else if (isTrying && !others.some((one) => this.#mayHavePassed(rollout, one)))
       fail("before a first boot has succeeded");
@@ -170,7 +170,7 @@ export class FirstBoots implements RolloutJudge {
 
   #isDue({ server, rollout, brief }: RolloutView, machine: MachineHistory): boolean {
     const { harmBounds } = this.#sources;
-    if (!rollout.hasRoles || brief === undefined || (rollout.waveOf(machine) ?? Infinity) > brief.wave) return false;
+    if (!rollout.hasBudgets || brief === undefined || (rollout.waveOf(machine) ?? Infinity) > brief.wave) return false;
     const { checkin } = this.#scene.scenario.bolts;
     const own = harmBounds.of(rollout).filter((one) => one.server === server && one.isOnline() && !one.hasEverFailed());
     const hasBaked = own.some(({ machine: one, state, sinceUs }) => {

@@ -45,7 +45,7 @@ export class Losses implements RolloutJudge {
       const hasSpare = this.#scene.machines
         .all()
         .some((one) => one.role === role && one.service?.by === server && isSpare(one, rollout));
-      if (isUnproved && hasSpare && rollout.hasRoles) return `${role} has lost a machine, and none has baked`;
+      if (isUnproved && hasSpare && rollout.hasBudgets) return `${role} has lost a machine, and none has baked`;
     }
     return null;
   }
@@ -60,7 +60,7 @@ export class Losses implements RolloutJudge {
         `gives ${rollout.name} to ${machine.hostname} in place of ${lost.hostname}, ${why}`,
       );
     const harmBound = this.#harmBounds.of(rollout).find((one) => one.machine === lost);
-    if (!rollout.mayHaveRoles) fail("beside an older bolt or under a strict plan");
+    if (!rollout.hasBudgets) fail("under a strict plan");
     else if (lost.role === null || lost.role !== machine.role) fail("which is not of its role");
     else if (lost.steadyUs() > this.#scene.world.loop.nowUs - rollout.startedUs) fail("which has never been away");
     else if (harmBound?.server === server && harmBound.state === "failing" && !lost.envoy.isUp())

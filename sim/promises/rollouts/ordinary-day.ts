@@ -8,7 +8,6 @@
 import { isEverydayFault } from "../../scenario/fault-forms.ts";
 import type { Scenario } from "../../scenario/grammar.ts";
 import { hasProcessors } from "../../scenario/load-watch.ts";
-import { mixesReleases } from "../../scenario/releases.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import type { MachineHistory } from "../machines/machine-history.ts";
@@ -30,7 +29,7 @@ const ordinaryFaults = /^(?:agent-crash|agent-leave|agent-restart|resource-fails
 /** Whether nothing happens in a scenario but publishes, everyday noise and the maintenance of servers. */
 export function isOrdinaryDay(scenario: Scenario): boolean {
   const isChoosy = Object.values(scenario.bolts.each).some(({ accept }) => accept !== undefined);
-  if (isChoosy || mixesReleases(scenario) || hasProcessors(scenario)) return false;
+  if (isChoosy || hasProcessors(scenario)) return false;
   return scenario.steps.every((event) =>
     "do" in event ? ordinarySteps.test(event.do) : isEverydayFault(event) || ordinaryFaults.test(event.fault),
   );

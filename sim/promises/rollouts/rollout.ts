@@ -58,9 +58,6 @@ export class Rollout {
   readonly substitutes = new Map<string, string>();
   /** Those lost machines that were served again. */
   readonly returned = new Set<string>();
-  /** Whether some bolt may have judged it by role at some time, and whether all have all the time. */
-  mayHaveRoles = false;
-  hasRoles: boolean;
   readonly #scene: Scene;
 
   constructor(scene: Scene, served: ServedPolicy, content: Policy, plan: Plan, startedUs: number) {
@@ -69,7 +66,6 @@ export class Rollout {
     this.content = content;
     this.plan = plan;
     this.startedUs = startedUs;
-    this.hasRoles = this.hasBudgets;
   }
 
   get name(): string {
@@ -115,7 +111,7 @@ export class Rollout {
   /** Whether the machine's role may lose it. */
   mayLose(machine: MachineHistory): boolean {
     return (
-      this.mayHaveRoles && machine.role !== null && !(this.substitutes.has(machine.hostname) && this.isCanary(machine))
+      this.hasBudgets && machine.role !== null && !(this.substitutes.has(machine.hostname) && this.isCanary(machine))
     );
   }
 
@@ -180,7 +176,7 @@ export class Rollout {
   }
 
   /**
-   * Whether this harm has to count although the machine was failing before: one process of 0.3.0 or later has seen it
+   * Whether this harm has to count although the machine was failing before: one process has seen it
    * go from the base to this version, and the harm is silence or shows in another resource. A machine on which a
    * package has failed for weeks must still count when this version breaks its service.
    */

@@ -115,7 +115,7 @@ export class Told implements RolloutJudge {
     if (!all.every((machine) => isKnown(machine) && rollout.changes(machine) !== null)) return;
     const changed = all.filter((machine) => rollout.changes(machine) === true);
     const { processes } = this.#scene.world;
-    // A bolt of the earlier release cannot read a plan, and one that was admitted may have failed to store that.
+    // A bolt that was admitted may have failed to store that.
     const isUnable = (one: SimProcess): boolean => one.outline()?.phase === "unadmitted";
     const wronged = preview.leftOut.filter((name) => !processes.some((one) => one.name === name && isUnable(one)));
     if (wronged.length > 0 && processes.every((one) => one.isUp()))
@@ -176,9 +176,9 @@ export class Told implements RolloutJudge {
 
   /** A finished rollout names no machine that it does not change, and each older one that has still not run it. */
   #judgeMissing(rollout: Rollout, status: RolloutStatus, fail: (text: string) => void): void {
-    const { missing, unlistedOn, checkinMs, waves } = status;
-    // A server of 0.2.0 gives neither an interval nor names. Without its base, a rollout takes all machines for changed.
-    if (checkinMs === undefined || waves.length === 0 || rollout.preview?.lacksBase === true) return;
+    const { missing, unlistedOn, waves } = status;
+    // Without its base, a rollout takes all machines for changed.
+    if (waves.length === 0 || rollout.preview?.lacksBase === true) return;
     if (shareKey(this.#scene.world.processes)) return;
     const named = new Set<string>(missing?.first.map(({ hostname }) => hostname));
     const isWhole = unlistedOn === undefined && named.size === (missing?.machines ?? 0);

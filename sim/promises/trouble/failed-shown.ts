@@ -81,7 +81,7 @@ export class FailedShown {
 
   #isDue(look: Look, { envoy, last, askedUs }: Machine): boolean {
     const { server, environment } = look;
-    if (last?.hasFailed !== true || envoy.bannedUs !== Infinity || this.#scene.world.installer !== null) return false;
+    if (last?.hasFailed !== true || envoy.bannedUs !== Infinity) return false;
     const { by, atUs } = last;
     const forgottenUs = envoy.departures.forgottenUs(by.id);
     if (forgottenUs < askedUs || !hasSpread(look, forgottenUs) || environment.nowUs - forgottenUs > lastsUs)

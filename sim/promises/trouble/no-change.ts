@@ -181,9 +181,9 @@ export class NoChange implements Judge {
   #judgeChange(order: Order): void {
     const { sent, changed } = order;
     if (changed === null) return;
-    if (isDryRun(sent.request)) this.#fail(order, `was a dry run, and led to ${changed}`, "orders");
+    if (isDryRun(sent.request)) this.#fail(order, `was a dry run, and led to ${changed}`, "safety");
     else if (sent.answer?.type === "refused" && outcomeOf(sent) === "refused")
-      this.#fail(order, `was refused with ${sent.answer.refusal.code}, and led to ${changed}`, "refusals");
+      this.#fail(order, `was refused with ${sent.answer.refusal.code}, and led to ${changed}`, "safety");
   }
 
   #fail({ sent }: Order, text: string, concern?: Concern): void {

@@ -8,7 +8,6 @@ import { assertionsText, figuresText } from "../../../sim/cli/campaign-text.ts";
 import { difference, differenceText } from "../../../sim/fuzz/convergence/difference.ts";
 import { drawHistory } from "../../../sim/fuzz/convergence/draw-history.ts";
 import { grow, historyFileSchema, judgeHistory } from "../../../sim/fuzz/convergence/histories.ts";
-import { deeds } from "../../../sim/fuzz/convergence/picked-steps.ts";
 import type { Step } from "../../../sim/fuzz/convergence/steps.ts";
 import { convergenceScenario } from "../../../sim/fuzz/convergence/scenario.ts";
 import { generateScenario, loadShrunk } from "../../../sim/fuzz/generated-scenario.ts";
@@ -16,7 +15,6 @@ import { ScenarioRandom } from "../../../sim/fuzz/scenario-random.ts";
 import { limitations } from "../../../sim/invariants/limitations/all.ts";
 import { beginPlay } from "../../../sim/play/play.ts";
 import { scenarioSchema } from "../../../sim/scenario/grammar.ts";
-import { sha256Hex } from "../../../src/core/kernel/digest.ts";
 import { kindCodes } from "../../../src/core/roster/row-body.ts";
 import { Roster } from "../../../src/core/roster/roster.ts";
 
@@ -42,18 +40,6 @@ test("RO-1 histories have every kind of row, keep the laws of merging, and repla
       views.some((view) => [...view[part]].length > 0),
       part,
     ).toBe(true);
-});
-
-test("steps with a pick write the same bytes as in release 0.3.0", () => {
-  const history = Array.from({ length: 200 }, (_, at) => ({
-    by: "aabac"[at % 5],
-    do: deeds[at % deeds.length],
-    bolt: "bcd"[at % 3],
-    pick: at * 7 + (at >> 2),
-    lie: ["fork", "backdate"][at % 7],
-  }));
-  const { rows, profiles } = grow(historyFileSchema.parse({ seed: 1, history }).history);
-  expect(sha256Hex([...rows, ...profiles].map(({ bytes }) => sha256Hex(bytes)).join(), 16)).toBe("6c1415a5f45114f4");
 });
 
 test.each([

@@ -62,14 +62,13 @@ test("a message waits while its link is cut", () => {
 });
 
 test.each([
-  ["arrives while its bytes come", 2_000, true, "answered at 50 s"],
-  ["fails below the least rate", 512, true, "failed at 20 s"],
-  ["fails after a fixed time with an earlier release", 2_000, false, "failed at 10 s"],
-])("TR-111 a slow reply %s", (_, bytesPerS, isPatient, outcome) => {
+  ["arrives while its bytes come", 2_000, "answered at 50 s"],
+  ["fails below the least rate", 512, "failed at 20 s"],
+])("TR-111 a slow reply %s", (_, bytesPerS, outcome) => {
   const world = network(lineOf(bytesPerS));
   const outcomes: string[] = [];
   const note = (what: string) => (): void => void outcomes.push(`${what} at ${Math.round(world.loop.nowUs / 1e6)} s`);
-  const call = new ClientConnection(world, 0, 1, 0, isPatient).call(10_000_000, note("failed"));
+  const call = new ClientConnection(world, 0, 1, 0).call(10_000_000, note("failed"));
   call.answer(100_000, 0, () => {
     call.end();
     note("answered")();

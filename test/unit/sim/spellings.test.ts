@@ -38,14 +38,9 @@ test("both spellings give one fingerprint, and one scenario from a file", () => 
   expect(loaded).toEqual(loadScenario(scenarioText(enrollments(true)), "a.yaml"));
 });
 
-test("a release has its name in settings and steps, and the names of bolts are left alone", () => {
-  const text = `name: a
-bolts: {count: 1, also: [license], release: 0.1.0, each: {license: {release: 0.1.0}}}
-agents: {release: 0.1.0}
-steps: [{at: 1s, do: downgrade, bolts: b1, release: 0.1.0}]`;
-  const loaded = loadScenario(text, "a.yaml");
-  expect(loaded.ok).toBe(true);
-  expect(loaded).toEqual(loadScenario(text.replaceAll("0.1.0", "ab8d57b0"), "a.yaml"));
+test("the names of bolts are left alone", () => {
+  const loaded = loadScenario("name: a\nbolts: {count: 1, also: [license], each: {license: {}}}\nsteps: []", "a.yaml");
+  expect(loaded).toMatchObject({ scenario: { bolts: { also: ["license"], each: { license: {} } } } });
 });
 
 test.each([
@@ -63,6 +58,6 @@ test.each([
 test("the reference and vigosim faults have only the spelling of the manual", () => {
   for (const text of [formsText(), referencePages()["scenarios.md"]]) {
     expect(text).toContain("enroll-hosts");
-    expect(text).not.toMatch(/\benrol\b|voucher|ab8d57b0/u);
+    expect(text).not.toMatch(/\benrol\b|voucher/u);
   }
 });

@@ -1,12 +1,11 @@
 /** Which features meet in random scenarios, and how a scenario names an ephemeral machine. */
-import { createHash } from "node:crypto";
 import { expect, test } from "vitest";
 import { addCoverage } from "../../../sim/campaign/coverage.ts";
 import { featurePairs, pairsIn } from "../../../sim/campaign/features.ts";
 import { newShard } from "../../../sim/campaign/shard.ts";
 import { summaryOf } from "../../../sim/campaign/summary.ts";
 import { coverageText } from "../../../sim/cli/campaign-text.ts";
-import { fileContent, generateScenario, loadGenerated } from "../../../sim/fuzz/generated-scenario.ts";
+import { generateScenario, loadGenerated } from "../../../sim/fuzz/generated-scenario.ts";
 import { topics } from "../../../sim/fuzz/topics.ts";
 import { playLines } from "../../support/play-lines.ts";
 
@@ -23,13 +22,6 @@ test("every two features meet within a few hundred default seeds", () => {
   const pairs = Object.entries(featurePairs(reached));
   expect(pairs.length).toBeGreaterThan(200);
   expect(pairs.filter(([, seeds]) => seeds === 0)).toEqual([]);
-});
-
-test("the topic basic has the scenarios that it had in 0.3.0", () => {
-  const steps = Array.from({ length: 48 }, (_, seed): unknown =>
-    Reflect.get(fileContent(generateScenario("basic", seed)), "steps"),
-  );
-  expect(createHash("sha256").update(JSON.stringify(steps)).digest("hex").slice(0, 16)).toBe("d7837c98d50a5339");
 });
 
 test("--coverage names the pairs that met least, and none for shards that have not counted them", () => {

@@ -33,9 +33,9 @@ function tellings({ run: { world } }: Verdict): readonly AgentRequest[] {
   const told: AgentRequest[] = [];
   for (const agent of world.envoys) {
     const send = agent.send.bind(agent);
-    agent.send = (endpoint, request) => {
+    agent.send = (endpoint, request, handshakeMs) => {
       if ("facts" in request) told.push(request);
-      send(endpoint, request);
+      send(endpoint, request, handshakeMs);
     };
   }
   return told;

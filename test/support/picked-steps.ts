@@ -1,12 +1,14 @@
-/**
- * Steps in which one number decides all choices. The history files of release 0.3.0 have them, so their meaning must not
- * change. Property tests draw them too, because any list of them is a history.
- */
-import { z } from "zod";
-import type { SignedRow } from "../../../src/core/roster/row.ts";
-import { keyOfName } from "./bodies.ts";
-import type { History } from "./history.ts";
-import { claimedPatterns, historyBolts, pinnedHostnames, type RowStep, type Step } from "./steps.ts";
+/** Steps of a history in which one number decides all choices. Property tests draw them, because any list of them is a history. */
+import type { SignedRow } from "../../src/core/roster/row.ts";
+import { keyOfName } from "../../sim/fuzz/convergence/bodies.ts";
+import { History } from "../../sim/fuzz/convergence/history.ts";
+import {
+  claimedPatterns,
+  type historyBolts,
+  pinnedHostnames,
+  type RowStep,
+  type Step,
+} from "../../sim/fuzz/convergence/steps.ts";
 
 export const pickMax = 0xffff;
 
@@ -18,20 +20,28 @@ export const deeds = [
 ];
 export type Deed = (typeof deeds)[number];
 
-export const pickedStepSchema = z.strictObject({
-  by: z.enum(historyBolts),
-  do: z.enum(deeds),
+export interface PickedStep {
+  readonly by: (typeof historyBolts)[number];
+  readonly do: Deed;
   /** The bolt that is told, admitted, removed and so on. */
-  bolt: z.enum(historyBolts),
+  readonly bolt: PickedStep["by"];
   /** Decides all further choices, such as the invite, the cut, and how late the row arrives. */
-  pick: z.int().min(0).max(pickMax),
+  readonly pick: number;
   /** The row follows an earlier row of its author, or pretends not to have seen the latest rows. */
-  lie: z.enum(["fork", "backdate"]).optional(),
-});
-export type PickedStep = z.infer<typeof pickedStepSchema>;
+  readonly lie?: "fork" | "backdate" | undefined;
+}
+
+export function growPicked(steps: readonly PickedStep[]): History {
+  const history = new History();
+  for (const [at, step] of steps.entries()) {
+    const worded = inWords(step, history);
+    if (worded !== null) history.take(worded, at + 1, step.pick);
+  }
+  return history;
+}
 
 /** The same step in words, as the next one of this history; null if it does nothing. */
-export function inWords(step: PickedStep, history: History): Step | null {
+function inWords(step: PickedStep, history: History): Step | null {
   const { by, do: deed, bolt, pick, lie } = step;
   if (deed === "tell") return { by, do: deed, bolt };
   if (deed === "profile") {
