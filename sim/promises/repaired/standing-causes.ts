@@ -57,6 +57,10 @@ function hasTwoHistories({ scene }: Spanner, bolt: string | undefined): boolean 
 const hasRunTwice: Cause = ({ spanner, finding }) =>
   finding.title?.endsWith(" twice") === true && hasTwoHistories(spanner, finding.bolt);
 
+/** Only an upgrade ends that warning. `install-servers` gives this build such numbers. */
+const reportsOldRelease: Cause = ({ spanner, finding }) =>
+  spanner.members.some(({ id, config }) => id === finding.bolt && /^0\.[0-5]\./u.test(config.softwareVersion));
+
 /** One finding stands for all conflicts and alarms, so each needs a cause of its own. */
 const explainsRoster: Cause = ({ spanner, server, status: { contested, alarms, foreign } }) => {
   const { processes, calm } = spanner.scene.world;
@@ -164,6 +168,7 @@ const hasChoosyPeer: Cause = ({ spanner }) => spanner.members.some(({ config }) 
 const causes: Readonly<Record<string, readonly [check: RegExp, ...Cause[]]>> = {
   peer: [/^(?:peer|drain of|disk of) /u, isGone],
   bolt: [/^bolt /u, isGone, hasRunTwice],
+  release: [/^release of /u, reportsOldRelease],
   isolation: [/^(?:isolation|removals)$/u, isAlone],
   multicast: [/^multicast$/u, hearsNoMulticast],
   roster: [/^roster$/u, explainsRoster],

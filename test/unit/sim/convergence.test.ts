@@ -122,7 +122,7 @@ test("the figures of shards add up, also beside a shard that has none", () => {
   const shards = [
     { "judged P2 a push": 2, "skipped P2 a push": 1, "converged 12000": 1 },
     { "judged P2 a push": 0, "skipped P2 a push": 4, "converged 900": 2, "converged 40": 1 },
-    undefined,
+    {},
   ].map((counts, at) => shardSchema.parse({ ...newShard(plan, at + 1), counts, reached: { [`excuse ${title}`]: 1 } }));
   const summary = summaryOf(shards.map((shard) => ({ ...shard, folder: "out" })));
   expect(summary).toMatchObject({
