@@ -220,7 +220,7 @@ function enrollAgain(run: ScenarioRun, envoy: SimEnvoy, settings: EnrollmentSett
 }
 
 function changed(server: SimProcess, change: SettingChange): BoltConfig {
-  const { config, installed } = server;
+  const { config } = server;
   if (!("patterns" in change)) return { ...config, peers: { ...(config.peers ?? noPeers), ...change } };
   // As bolt/claim.json does, this tells of an edit after a restore, or one that a stopped member has not seen.
   const isWatched = config.isClaimEdited === false || (server.bolt() === null && server.wasMember());

@@ -2,7 +2,7 @@
  * Puts the code of an earlier release behind the interface of a build. Its driver runs over the ports of today, which
  * have only grown.
  */
-import { Gate } from "../../src/core/agent/authors-gate.ts";
+import type { Gate } from "../../src/core/agent/authors-gate.ts";
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import type { AgentDriver } from "../../src/core/driver/agent-driver.ts";
 import type { Codec } from "../../src/core/driver/codec.ts";

@@ -196,7 +196,7 @@ export class KeyHistory {
    * has the facts. After four changes a bolt takes one in three intervals.
    */
   #noteFacts(sender: SimEnvoy, session: Session, nowUs: number): void {
-    const { server, epoch } = session;
+    const { epoch } = session;
     const facts = sender.facts();
     let period = this.periods.at(-1);
     if (period?.facts !== facts || period.session !== session || period.epoch !== epoch)

@@ -152,7 +152,7 @@ export class Restores implements Judge {
     const served = rewind && server.status()?.policy;
     if (rewind === undefined || served?.row !== null || this.#mayHavePublished(rewind, sent)) return undefined;
     const held = server.disk.saved().envoys.flatMap(({ record }) => (record.state.type === "held" ? record.envoy : []));
-    return this.#scene.world.envoys.find(({ id, hostname, work, build }) => {
+    return this.#scene.world.envoys.find(({ id, hostname, work }) => {
       const isOther = (work?.policy?.catalog?.fingerprint ?? null) !== fingerprintFor(server.servedPolicy(), hostname);
       return held.includes(id) && isOther && (work?.policy?.version ?? 0) > served.version;
     })?.hostname;
