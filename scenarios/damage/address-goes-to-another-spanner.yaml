@@ -12,7 +12,7 @@ bolts:
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 8s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 8s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
   - {at: 9s, do: found, on: b4}
   - {at: 15s, do: publish, on: b4, says: foreign}
   - {at: 25s, fault: take-address, bolt: b4, from: b2}

@@ -7,7 +7,7 @@ bolts: {count: 3, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 8s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 8s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
   - {at: 15s, fault: certificate-ends, bolts: b3, after: 10s, renews: true}
   - {at: 30s, fault: clock-jump, bolt: b3, by: 1000d}
   - {at: 70s, fault: clock-jump, bolt: b3, by: -1000d}

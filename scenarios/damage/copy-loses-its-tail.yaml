@@ -10,7 +10,7 @@ bolts:
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}
-  - {at: 8s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 8s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
   - {at: 25s, do: publish, on: b1, says: one}
   - {at: 29s, fault: crash, bolt: b1, until: 45s}
   - {at: 30s, fault: copy-lose-tail, bolt: b2, last: 10s}

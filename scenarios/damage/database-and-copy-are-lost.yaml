@@ -12,7 +12,7 @@ bolts:
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}
-  - {at: 8s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 8s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
   - {at: 20s, fault: copy-rot, bolt: b2}
   - {at: 21s, fault: lose-disk, bolt: b1, until: 25s}
   - {at: 22s, fault: restart, bolt: b2}

@@ -8,7 +8,7 @@ bolts: {count: 3, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 8s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 8s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
   - {at: 25s, do: publish, on: b2, says: one}
   - {at: 30s, fault: disk-lose-tail, bolt: b2, last: 10s, until: 32s}
   - {at: 40s, do: publish, on: b2, says: two}

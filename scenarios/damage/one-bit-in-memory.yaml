@@ -7,7 +7,7 @@ bolts: {count: 3, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 8s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 8s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
   - {at: 15s, fault: stream-corrupt, where: memory, share: 30%, from: b2, until: 3m}
   - {at: 15s, fault: stream-corrupt, where: memory, share: 30%, to: b2, until: 3m}
   - {at: 20s, do: publish, on: b2, says: one}

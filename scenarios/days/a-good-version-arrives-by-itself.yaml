@@ -10,7 +10,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: b2, by: b1}
   - {at: 10s, do: publish, on: b1, says: old}
-  - {at: 20s, do: enrol, on: [b1, b2], envoys: 10, hostname: "web{n}.{name}.example.com"}
+  - {at: 20s, do: enroll, on: [b1, b2], envoys: 10, hostname: "web{n}.{name}.example.com"}
   - {at: 10m, do: publish, on: b1, says: new, plan: {waves: [{canaries: 1}, rest]}}
 
   - {at: 10m, until: 70m, fault: machines-reboot, rate: 15%/h}

@@ -7,13 +7,13 @@ steps:
   - {at: 1s, do: admit, bolts: b2, by: b1}
   - {at: 5s, do: publish, on: b1, says: old}
   - {at: 8s, do: make-token, on: b1, as: web, hostnames: "{id}.web.b1.example.com", uses: 100}
-  - {at: 10s, do: enrol-with, enrollment_token: web, envoys: 3, hostname: "{id}"}
+  - {at: 10s, do: enroll-with, enrollment_token: web, envoys: 3, hostname: "{id}"}
 
   - {at: 40s, fault: crash, bolt: b1}
   - {at: 40s, fault: agent-crash, envoys: "*.web.b1.example.com"}
-  - {at: 45s, do: enrol-with, enrollment_token: web, envoys: 1, hostname: "{id}"}
+  - {at: 45s, do: enroll-with, enrollment_token: web, envoys: 1, hostname: "{id}"}
   - {at: 80s, do: takeover, on: b2, bolt: b1}
-  - {at: 90s, do: enrol-with, enrollment_token: web, envoys: 1, hostname: "{id}"}
+  - {at: 90s, do: enroll-with, enrollment_token: web, envoys: 1, hostname: "{id}"}
 expect:
   - {at: 75s, expect: {on: b2, serves: 1}}
   - {finally: {on: b2, serves: 2}}

@@ -7,11 +7,11 @@ steps:
   - {at: 1s, do: admit, bolts: b2, by: b1}
   - {at: 5s, do: publish, on: b1, says: old}
   - {at: 8s, do: make-token, on: b1, as: web, hostnames: "{id}.web.b1.example.com", uses: 100}
-  - {at: 10s, do: enrol-with, enrollment_token: web, envoys: 3, hostname: "{id}"}
+  - {at: 10s, do: enroll-with, enrollment_token: web, envoys: 3, hostname: "{id}"}
 
   - {at: 30s, fault: agent-crash, envoys: "*.web.b1.example.com"}
   - {at: 35s, do: drain, on: b1, bolt: b1}
-  - {at: 50s, do: enrol-with, enrollment_token: web, envoys: 2, hostname: "{id}"}
+  - {at: 50s, do: enroll-with, enrollment_token: web, envoys: 2, hostname: "{id}"}
   - {at: 4m, do: drain-order, on: b1, bolt: b1, order: activate}
   - {at: 4m20s, do: rebalance, on: b2}
 expect:

@@ -7,11 +7,11 @@ steps:
   - {at: 1s, do: admit, bolts: b2, by: b1}
   - {at: 5s, do: publish, on: b1, says: old}
   - {at: 8s, do: make-token, on: b1, as: web, hostnames: "{id}.web.b1.example.com", uses: 100}
-  - {at: 10s, do: enrol-with, enrollment_token: web, envoys: 3, hostname: "{id}"}
+  - {at: 10s, do: enroll-with, enrollment_token: web, envoys: 3, hostname: "{id}"}
 
   - {at: 30s, do: backup, bolt: b1, as: early}
   - {at: 40s, fault: agent-leave, envoys: "*.web.b1.example.com"}
-  - {at: 45s, do: enrol-with, enrollment_token: web, envoys: 1, hostname: "{id}"}
+  - {at: 45s, do: enroll-with, enrollment_token: web, envoys: 1, hostname: "{id}"}
   - {at: 80s, do: restore, bolt: b1, backup: early}
 expect:
   - {finally: {forgotten: true, exactly: 3}}

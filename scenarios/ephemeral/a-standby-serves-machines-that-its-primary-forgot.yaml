@@ -7,7 +7,7 @@ steps:
   - {at: 1s, do: admit, bolts: b2, by: b1}
   - {at: 5s, do: publish, on: b1, says: old}
   - {at: 8s, do: make-token, on: b1, as: web, hostnames: "{id}.web.b1.example.com", uses: 100}
-  - {at: 10s, do: enrol-with, enrollment_token: web, envoys: 3, hostname: "{id}"}
+  - {at: 10s, do: enroll-with, enrollment_token: web, envoys: 3, hostname: "{id}"}
 
   - {at: 30s, until: 4m, fault: agent-crash, envoys: "*.web.b1.example.com"}
   - {at: 3m, fault: crash, bolt: b1}

@@ -7,9 +7,9 @@ steps:
   - {at: 1s, do: admit, bolts: b2, by: b1}
   - {at: 5s, do: publish, on: b1, says: old}
   - {at: 8s, do: make-token, on: b1, as: web, hostnames: "{id}.web.b1.example.com", uses: 100}
-  - {at: 10s, do: enrol-with, enrollment_token: web, envoys: 12, hostname: "{id}"}
+  - {at: 10s, do: enroll-with, enrollment_token: web, envoys: 12, hostname: "{id}"}
 
-  - {at: 12s, do: enrol, on: b1, hostname: canary.b1.example.com}
+  - {at: 12s, do: enroll, on: b1, hostname: canary.b1.example.com}
   - {at: 1m, do: publish, on: b1, says: new, plan: {waves: [{canaries: 1}, rest]}, harm: {does: fails, envoys: "*.web.b1.example.com"}}
   - {at: 1m52s, fault: agent-leave, envoys: "*.web.b1.example.com"}
 expect:

@@ -9,9 +9,9 @@ steps:
   - {at: 8s, do: make-token, on: b1, as: web, hostnames: "{id}.web.bad.b1.example.com", uses: 9}
   - {at: 8s, do: make-token, on: b1, as: db, hostnames: "{id}.db.bad.b1.example.com", uses: 9}
   - {at: 8s, do: make-token, on: b1, as: good, hostnames: "{id}.web.b1.example.com", uses: 9}
-  - {at: 10s, do: enrol-with, enrollment_token: web, envoys: 2, hostname: "{id}"}
-  - {at: 10s, do: enrol-with, enrollment_token: db, envoys: 2, hostname: "{id}"}
-  - {at: 10s, do: enrol-with, enrollment_token: good, envoys: 2, hostname: "{id}"}
+  - {at: 10s, do: enroll-with, enrollment_token: web, envoys: 2, hostname: "{id}"}
+  - {at: 10s, do: enroll-with, enrollment_token: db, envoys: 2, hostname: "{id}"}
+  - {at: 10s, do: enroll-with, enrollment_token: good, envoys: 2, hostname: "{id}"}
   - {at: 15s, fault: resource-fails, envoys: "*.bad.*", resource: file /etc/scenario, until: 62s}
   - {at: 1m, fault: agent-leave, envoys: "*.web.*"}
   - {at: 1m, fault: agent-crash, envoys: "*.db.*"}

@@ -11,11 +11,11 @@ steps:
   - {at: 500ms, do: invite, on: b1, as: for-b2}
   - {at: 1s, do: join, bolt: b2, with: for-b2}
   - {at: 2s, do: admit, bolts: b3, by: b1}
-  - {at: 4s, do: enrol, on: b1, hostname: web3.b1.example.com, beside: b3}
+  - {at: 4s, do: enroll, on: b1, hostname: web3.b1.example.com, beside: b3}
   - {at: 8s2ms, fault: power-cut, bolt: b1, until: 51s744ms}
   - {at: 13s661ms, do: promote, on: b2}
   - {at: 13s846ms, fault: isolate, bolts: b3, until: 48s968ms}
-  - {at: 18s531ms, do: enrol, on: b2, hostname: web2.b1.example.com}
+  - {at: 18s531ms, do: enroll, on: b2, hostname: web2.b1.example.com}
   - {at: 31s690ms, do: takeover, on: b3, bolt: b1}
   - {at: 54s762ms, do: return, on: b1, bolt: b1}
   - {at: 56s762ms, do: rebalance, on: b2}

@@ -8,7 +8,7 @@ bolts: {count: 5, tier1: 5s, tier2: 2m, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 20, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 20, hostname: "web{n}.b1.example.com"}
   - {at: 60s, fault: agent-keep-image, envoys: "*", as: before}
   - {at: 70s, fault: power-cut, bolt: b1}
   - {at: 120s, do: takeover, on: b2, bolt: b1}

@@ -8,7 +8,7 @@ bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 30s, do: enrol, on: b4, envoys: 12, hostname: "web{n}.b4.example.com"}
+  - {at: 30s, do: enroll, on: b4, envoys: 12, hostname: "web{n}.b4.example.com"}
   - {at: 50s, fault: agent-keep-image, envoys: "*", as: before}
   - {at: 60s, do: remove, on: b1, bolt: b4}
   - {at: 90s, fault: isolate, bolts: b1, until: 150s}

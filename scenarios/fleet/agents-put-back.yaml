@@ -7,7 +7,7 @@ bolts: {count: 3, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 10s, do: enrol, on: b1, envoys: 9, hostname: "web{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 9, hostname: "web{n}.b1.example.com"}
   - {at: 60s, fault: agent-keep-image, envoys: "*.b1.example.com", as: first}
   - {at: 70s, do: drain, on: b1, bolt: b1, to: b2, rate: 5}
   - {at: 120s, fault: agent-old-image, envoys: "web[1-4].b1.example.com", copy: first}

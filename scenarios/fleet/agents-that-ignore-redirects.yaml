@@ -7,7 +7,7 @@ bolts: {count: 2, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 10s, do: enrol, on: b1, envoys: 8, hostname: "web{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 8, hostname: "web{n}.b1.example.com"}
   - {at: 60s, fault: agent-deaf, envoys: "web[12].b1.example.com", until: 300s}
   - {at: 70s, do: drain, on: b2, bolt: b1, to: b2, rate: 5}
 expect:

@@ -6,7 +6,7 @@ bolts: {count: 3, tier1: 30s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 60s, do: enrol, on: [b1, b2, b3], envoys: 10, hostname: "web{n}.{name}.example.com"}
+  - {at: 60s, do: enroll, on: [b1, b2, b3], envoys: 10, hostname: "web{n}.{name}.example.com"}
   - {at: 10m, fault: power-cut, bolt: b1, until: 6h10m}
   - {at: 10m, fault: power-cut, bolt: b2, until: 6h11m}
   - {at: 10m, fault: power-cut, bolt: b3, until: 6h12m}

@@ -8,7 +8,7 @@ bolts: {count: 6, tier1: 5s, tier2: 1m, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
-  - {at: 31s, do: enrol, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
   - {at: 167537ms, fault: power-cut, bolt: b2, until: 223313ms}
   - {at: 206537ms, do: admit, bolts: b6, by: b4}
   - {at: 209569ms, do: takeover, on: b5, bolt: b2}

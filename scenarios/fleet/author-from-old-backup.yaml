@@ -7,9 +7,9 @@ bolts: {count: 3, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 20, hostname: "web{n}.b2.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 20, hostname: "web{n}.b2.example.com"}
   - {at: 80s, fault: keep-image, bolt: b2, as: early}
-  - {at: 90s, do: enrol, on: b1, envoys: 20, hostname: "app{n}.b2.example.com"}
+  - {at: 90s, do: enroll, on: b1, envoys: 20, hostname: "app{n}.b2.example.com"}
   - {at: 150s, fault: old-image, bolt: b2, image: early}
   - {at: 300s, do: compare-answers, on: b3, id: again}
 expect:

@@ -7,7 +7,7 @@ bolts: {count: 3, tier1: 10s, checkin: 20s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 150, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 150, hostname: "web{n}.b1.example.com"}
   - {at: 150s, fault: pause, bolt: b3, until: 1000s}
   - {at: 160s, do: drain, on: b1, bolt: b1, to: b2, rate: 10}
   - {at: 300s, do: drain-order, on: b1, bolt: b1, order: activate}

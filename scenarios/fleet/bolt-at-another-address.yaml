@@ -6,7 +6,7 @@ bolts: {count: 2, tier1: 5s, checkin: 30s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: [b2], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 4, hostname: "web{n}.b2.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 4, hostname: "web{n}.b2.example.com"}
   - {at: 60s, do: drain, on: b1, bolt: b1}
   - {at: 150s, fault: agent-crash, envoys: "web4.*", until: 500s}
   - {at: 160s, fault: move, bolts: [b2]}

@@ -7,7 +7,7 @@ bolts: {count: 3, tier1: 5s, checkin: 10s, license_mode: aggregate, nodes: 100}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 20s, do: enrol, on: b1, envoys: 20, hostname: "a{n}.b1.example.com"}
+  - {at: 20s, do: enroll, on: b1, envoys: 20, hostname: "a{n}.b1.example.com"}
   - {at: 90s, fault: keep-image, bolt: b1, as: before}
   - {at: 100s, do: drain, on: b1, bolt: b1, to: b2}
   - {at: 200s, do: drain-order, on: b1, bolt: b1, order: activate}

@@ -8,11 +8,11 @@ steps:
   - {at: 2s, do: admit, bolts: b2, by: b1}
   - {at: 10s, fault: keep-image, bolt: b2, as: before}
   - {at: 15s, fault: crash-loop, bolt: b2, every: 5s, until: 45s}
-  - {at: 55s, do: enrol, on: b2, hostname: app.b2.example.com}
+  - {at: 55s, do: enroll, on: b2, hostname: app.b2.example.com}
   - {at: 80s, fault: agent-crash, envoys: app.b2.example.com, until: 150s}
   - {at: 85s, fault: crash, bolt: b1, until: 95s}
   - {at: 90s, fault: old-image, bolt: b2, image: before}
-  - {at: 130s, do: enrol, on: b2, hostname: app.b2.example.com}
+  - {at: 130s, do: enroll, on: b2, hostname: app.b2.example.com}
 expect:
   - {at: 149s, expect: {envoy: app.b2.example.com, refused: [IDENTITY_CONFLICT]}}
   - {finally: {on: b1, holds_of: b2, envoys: 1}}

@@ -7,7 +7,7 @@ bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: b2, by: b1}
-  - {at: 10s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 10s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
   - {at: 30s, fault: keep-image, bolt: b2, as: before}
   - {at: 35s, do: reassign, on: b1, envoy: web2.b2.example.com, from: b2, to: b1}
   - {at: 55s, do: take-out, on: b1, envoy: web2.b2.example.com}

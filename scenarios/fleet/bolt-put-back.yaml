@@ -8,13 +8,13 @@ bolts: {count: 3, tier1: 5s, checkin: 30s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 20, hostname: "web{n}.b2.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 20, hostname: "web{n}.b2.example.com"}
   - {at: 80s, fault: keep-image, bolt: b2, as: early}
-  - {at: 90s, do: enrol, on: b1, envoys: 20, hostname: "app{n}.b2.example.com"}
+  - {at: 90s, do: enroll, on: b1, envoys: 20, hostname: "app{n}.b2.example.com"}
   - {at: 95s, do: reassign, on: b1, envoy: web1.b2.example.com, from: b2, to: b3}
   - {at: 140s, fault: agent-crash, envoys: "app1.b2.example.com", until: 300s}
   - {at: 150s, fault: old-image, bolt: b2, image: early}
-  - {at: 152s, do: enrol, on: b1, hostname: "app1.b2.example.com"}
+  - {at: 152s, do: enroll, on: b1, hostname: "app1.b2.example.com"}
 expect:
   - {at: 149s, expect: {on: b3, holds_of: b2, envoys: 39}}
   - {at: 200s, expect: {on: b2, serves: 38}}

@@ -7,8 +7,8 @@ steps:
   - { at: 1s, do: admit, bolts: b2, by: b1 }
   - { at: 60s, fault: clock-jump, bolt: b2, by: -730d }
   - { at: 61s, fault: restart, bolt: b2 }
-  - { at: 90s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b2.example.com" }
+  - { at: 90s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b2.example.com" }
   - { at: 120s, fault: clock-jump, bolt: b2, by: 730d }
 expect:
   - { finally: { envoy: web1.b2.example.com, served_by: b2 } }
-  - { always: { on: b2, licence: within } }
+  - { always: { on: b2, license: within } }

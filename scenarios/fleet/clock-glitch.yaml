@@ -7,7 +7,7 @@ steps:
   - { at: 1s, do: admit, bolts: b2, by: b1 }
   - { at: 60s, fault: clock-jump, bolt: b2, by: 730d }
   - { at: 70s, fault: clock-jump, bolt: b2, by: -730d }
-  - { at: 120s, id: voucher, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b2.example.com" }
+  - { at: 120s, id: token, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b2.example.com" }
 expect:
   - { finally: { envoy: web1.b2.example.com, served_by: b2 } }
-  - { finally: { on: b2, licence: within } }
+  - { finally: { on: b2, license: within } }

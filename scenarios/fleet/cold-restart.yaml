@@ -7,8 +7,8 @@ bolts: {count: 3, tier1: 5s, checkin: 60s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 600, hostname: "web{n}.b1.example.com"}
-  - {at: 30s, do: enrol, on: b1, envoys: 600, hostname: "web{n}.b2.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 600, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 600, hostname: "web{n}.b2.example.com"}
   - {at: 300s, fault: agent-crash, envoys: "*.b1.example.com", until: 601s}
   - {at: 300s, fault: power-cut, bolt: b1, until: 600s}
   - {at: 300s, fault: power-cut, bolt: b2, until: 600s}

@@ -8,7 +8,7 @@ bolts: {count: 3, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 60s, do: enrol, on: b3, envoys: 40, hostname: "web{n}.b3.example.com"}
+  - {at: 60s, do: enroll, on: b3, envoys: 40, hostname: "web{n}.b3.example.com"}
   - {at: 120s, fault: power-cut, bolt: b3, until: 400s}
   - {at: 180s, do: takeover, on: b1, bolt: b3, id: dead}
   - {at: 500s, do: return, on: b2, bolt: b3, id: back}

@@ -7,7 +7,7 @@ bolts: {count: 3, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 25, hostname: "web{n}.b3.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 25, hostname: "web{n}.b3.example.com"}
   - {at: 90s, do: list-envoys, on: b1, id: before}
   - {at: 100s, fault: power-cut, bolt: b3, until: 200s}
   - {at: 120s, do: list-envoys, on: b1, id: without}

@@ -6,7 +6,7 @@ bolts: {count: 3, tier1: 10s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 60s, do: enrol, on: b1, envoys: 200, hostname: "web{n}.b1.example.com"}
+  - {at: 60s, do: enroll, on: b1, envoys: 200, hostname: "web{n}.b1.example.com"}
   - {at: 120s, do: drain, on: b2, bolt: b1, rate: 5, id: drain}
   - {at: 130s, fault: crash, bolt: b3, until: 160s}
   - {at: 140s, fault: restart, bolt: b1}

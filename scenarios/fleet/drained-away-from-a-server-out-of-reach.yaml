@@ -5,7 +5,7 @@ bolts: {count: 3, tier1: 5s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 20s, do: enrol, on: b1, envoys: 5, hostname: "web{n}.b2.example.com", beside: b3}
+  - {at: 20s, do: enroll, on: b1, envoys: 5, hostname: "web{n}.b2.example.com", beside: b3}
   - {at: 10m, fault: bridge, groups: [[b2], [b3]], by: b1, until: 60m}
   - {at: 20m, id: move, do: drain, on: b1, bolt: b2, to: b1}
 expect:

@@ -7,7 +7,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2], by: b1}
   - {at: 20s, do: publish, on: b1, says: first}
-  - {at: 40s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b2.example.com"}
+  - {at: 40s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b2.example.com"}
   - {at: 100s, do: edit, envoys: web1.b2.example.com, resource: file /etc/scenario}
   - {at: 140s, do: edit, envoys: web1.b2.example.com}
   - {at: 145s, do: edit, envoys: web1.b2.example.com}

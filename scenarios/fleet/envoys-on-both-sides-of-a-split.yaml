@@ -8,11 +8,11 @@ bolts: {count: 4, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 60s, do: enrol, on: b1, envoys: 10, hostname: "near{n}.b1.example.com"}
-  - {at: 60s, do: enrol, on: b1, envoys: 10, hostname: "far{n}.b1.example.com", beside: b3}
+  - {at: 60s, do: enroll, on: b1, envoys: 10, hostname: "near{n}.b1.example.com"}
+  - {at: 60s, do: enroll, on: b1, envoys: 10, hostname: "far{n}.b1.example.com", beside: b3}
   - {at: 120s, fault: partition, groups: [[b1, b2], [b3, b4]], until: 400s}
-  - {at: 200s, do: enrol, on: b3, hostname: new1.b4.example.com}
-  - {at: 200s, do: enrol, on: b3, hostname: new1.b2.example.com}
+  - {at: 200s, do: enroll, on: b3, hostname: new1.b4.example.com}
+  - {at: 200s, do: enroll, on: b3, hostname: new1.b2.example.com}
 expect:
   - {at: 399s, expect: {on: b1, serves: 20}}
   - {at: 399s, expect: {on: b1, counts: {offline: 10}}}

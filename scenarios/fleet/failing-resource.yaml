@@ -8,7 +8,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2], by: b1}
   - {at: 20s, do: publish, on: b2, says: first}
-  - {at: 40s, do: enrol, on: b1, envoys: 5, hostname: "web{n}.b1.example.com"}
+  - {at: 40s, do: enroll, on: b1, envoys: 5, hostname: "web{n}.b1.example.com"}
   - {at: 100s, fault: resource-fails, envoys: web1.b1.example.com, resource: directory /srv/scenario, until: 200s}
   - {at: 150s, fault: restart, bolt: b1}
 expect:

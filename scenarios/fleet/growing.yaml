@@ -11,10 +11,10 @@ bolts:
   checkin: 10s
   each: {b1: {standalone: true}}
 steps:
-  - {at: 1s, do: enrol, on: b1, envoys: 20, hostname: "web{n}.any.example.org"}
+  - {at: 1s, do: enroll, on: b1, envoys: 20, hostname: "web{n}.any.example.org"}
   - {at: 30s, do: publish, on: b1, says: alone}
   - {at: 60s, do: grow, bolt: b1}
-  - {at: 90s, do: enrol, on: b1, hostname: "early.b1.example.com", id: early}
+  - {at: 90s, do: enroll, on: b1, hostname: "early.b1.example.com", id: early}
   - {at: 119s, fault: crash-at-effect, bolt: b1, number: 2, until: 130s}
   - {at: 120s, do: found, on: b1}
   - {at: 140s, do: found, on: b1}
@@ -22,7 +22,7 @@ steps:
   - {at: 150s, fault: crash, bolt: b1, until: 160s}
   - {at: 170s, do: reassign, on: b2, envoy: web1.any.example.org, from: b1, to: b2, id: moved}
   - {at: 171s, do: reassign, on: b1, envoy: web2.any.example.org, from: b1, to: b2}
-  - {at: 180s, do: enrol, on: b2, envoys: 5, hostname: "new{n}.b1.example.com"}
+  - {at: 180s, do: enroll, on: b2, envoys: 5, hostname: "new{n}.b1.example.com"}
 expect:
   - {at: 59s, expect: {on: b1, serves: 20}}
   - {at: 59s, expect: {bolt: b1, is: standalone}}

@@ -4,7 +4,7 @@ bolts: {count: 3, also: [new], tier1: 5s, checkin: 30s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 20s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 20s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
   - {at: 90s, fault: agent-crash, envoys: web1.b2.example.com, until: 300s}
   - {at: 100s, do: admit, bolts: [new], by: b1}
   - {at: 120s, do: drain, on: b1, bolt: b2, to: new}

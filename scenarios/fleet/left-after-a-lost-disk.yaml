@@ -6,7 +6,7 @@ steps:
   - {at: 2s, do: admit, bolts: [b2], by: b1}
   - {at: 5s, do: invite, on: b1, as: for-b3}
   - {at: 6s, do: join, bolt: b3, with: for-b3}
-  - {at: 30s, do: enrol, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
+  - {at: 30s, do: enroll, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
   - {at: 60s, fault: agent-crash, envoys: web1.b3.example.com, until: 150s}
   - {at: 70s, fault: wipe, bolt: b3}
   - {at: 80s, do: join, bolt: b3, with: for-b3, via: b2, retry: 5s}

@@ -7,7 +7,7 @@ bolts: {count: 3, tier1: 5s, checkin: 10s, license_mode: aggregate, nodes: 100}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b3, envoys: 5, hostname: "web{n}.b3.example.com"}
+  - {at: 30s, do: enroll, on: b3, envoys: 5, hostname: "web{n}.b3.example.com"}
   - {at: 60s, fault: agent-crash, envoys: web1.b3.example.com, until: 150s}
   - {at: 60s, fault: agent-crash, envoys: web2.b3.example.com, until: 300s}
   - {at: 70s, do: drain, on: b3, bolt: b3}

@@ -8,7 +8,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2], by: b1}
   - {at: 20s, do: publish, on: b1, says: first}
-  - {at: 40s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 40s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
   - {at: 80s, fault: lost-answer, envoys: "*.b1.example.com", says: noted, until: 180s}
   - {at: 81s, do: edit, envoys: "*.b1.example.com"}
   - {at: 81s, fault: agent-crash-at-write, envoys: web2.b1.example.com, number: 0, moment: after, until: 120s}

@@ -6,7 +6,7 @@ bolts: {count: 2, tier1: 5s, checkin: 5m}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2], by: b1}
-  - {at: 20s, do: enrol, on: b1, envoys: 20, hostname: "web{n}.b1.example.com"}
+  - {at: 20s, do: enroll, on: b1, envoys: 20, hostname: "web{n}.b1.example.com"}
   - {at: 100s, fault: agent-crash, envoys: "web1?.b1.example.com", until: 200s}
   - {at: 100s, fault: agent-crash, envoys: "web2.b1.example.com", until: 105s}
   - {at: 240s, fault: stop, bolt: b1, until: 250s}

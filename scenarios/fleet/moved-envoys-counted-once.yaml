@@ -6,7 +6,7 @@ bolts: {count: 3, tier1: 5s, checkin: 10s, license_mode: aggregate, nodes: 100}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 20s, do: enrol, on: b1, envoys: 30, hostname: "a{n}.b1.example.com"}
+  - {at: 20s, do: enroll, on: b1, envoys: 30, hostname: "a{n}.b1.example.com"}
   - {at: 100s, do: drain, on: b1, bolt: b1, to: b2, rate: 5}
   - {at: 200s, do: drain-order, on: b1, bolt: b1, order: activate}
   - {at: 210s, do: reassign, on: b3, envoy: a1.b1.example.com, from: b2, to: b1}

@@ -4,7 +4,7 @@ bolts: {count: 3, tier1: 5s, checkin: 30s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 20s, do: enrol, on: b1, hostname: web1.b1.example.com, beside: b3}
+  - {at: 20s, do: enroll, on: b1, hostname: web1.b1.example.com, beside: b3}
   - {at: 60s, fault: bridge, groups: [[b2], [b3]], by: b1, until: 500s}
   - {at: 100s, do: reassign, on: b1, envoy: web1.b1.example.com, from: b1, to: b2}
   - {at: 200s, do: reassign, on: b1, envoy: web1.b1.example.com, from: b2, to: b1}

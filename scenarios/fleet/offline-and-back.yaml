@@ -7,7 +7,7 @@ bolts: {count: 2, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2], by: b1}
-  - {at: 40s, do: enrol, on: b1, envoys: 20, hostname: "web{n}.b1.example.com"}
+  - {at: 40s, do: enroll, on: b1, envoys: 20, hostname: "web{n}.b1.example.com"}
   - {at: 100s, fault: agent-crash, envoys: "web1?.b1.example.com", until: 300s}
   - {at: 160s, fault: stop, bolt: b1, until: 180s}
   - {at: 400s, fault: pause, bolt: b1, until: 520s}

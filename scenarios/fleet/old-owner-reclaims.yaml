@@ -7,7 +7,7 @@ bolts: {count: 3, tier1: 10s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 60s, do: enrol, on: b1, hostname: web1.b1.example.com}
+  - {at: 60s, do: enroll, on: b1, hostname: web1.b1.example.com}
   - {at: 90s, fault: keep-image, bolt: b1, as: before}
   - {at: 100s, do: reassign, on: b1, envoy: web1.b1.example.com, from: b1, to: b3}
   - {at: 150s, fault: old-image, bolt: b1, image: before}

@@ -8,7 +8,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 60s, fault: power-cut, bolt: b3, until: 180s}
-  - {at: 90s, do: enrol, on: b1, envoys: 20, hostname: "web{n}.b3.example.com"}
+  - {at: 90s, do: enroll, on: b1, envoys: 20, hostname: "web{n}.b3.example.com"}
 expect:
   - {at: 179s, expect: {envoy: web1.b3.example.com, served_by: nobody}}
   - {at: 179s, expect: {on: b1, serves: 0}}

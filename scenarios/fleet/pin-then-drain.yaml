@@ -8,7 +8,7 @@ bolts: {count: 4, tier1: 10s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 60s, do: enrol, on: b2, envoys: 30, hostname: "web{n}.b1.example.com"}
+  - {at: 60s, do: enroll, on: b2, envoys: 30, hostname: "web{n}.b1.example.com"}
   - {at: 90s, fault: partition, groups: [[b1, b2], [b3, b4]], until: 130s}
   - {at: 95s, do: pin, on: b3, hostname: web1.b1.example.com, to: b3}
   - {at: 96s, do: pin, on: b3, hostname: web2.b1.example.com, to: b3}

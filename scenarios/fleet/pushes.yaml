@@ -8,7 +8,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 20s, do: publish, on: b1, says: first}
-  - {at: 40s, do: enrol, on: b2, envoys: 4, hostname: "web{n}.b2.example.com"}
+  - {at: 40s, do: enroll, on: b2, envoys: 4, hostname: "web{n}.b2.example.com"}
   - {at: 60s, do: edit, envoys: web1.b2.example.com}
   - {at: 62s, do: push, on: b3, envoys: web1.b2.example.com, id: one}
   - {at: 100s, fault: agent-crash, envoys: web2.b2.example.com, until: 110s}

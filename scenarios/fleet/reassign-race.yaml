@@ -7,7 +7,7 @@ bolts: {count: 4, tier1: 10s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 60s, do: enrol, on: b1, hostname: web1.b1.example.com}
+  - {at: 60s, do: enroll, on: b1, hostname: web1.b1.example.com}
   - {at: 120s, do: reassign, on: b1, envoy: web1.b1.example.com, from: b1, to: b3, id: first}
   - {at: 120s, do: reassign, on: b2, envoy: web1.b1.example.com, from: b1, to: b4, id: second}
 expect:

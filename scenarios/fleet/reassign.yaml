@@ -7,7 +7,7 @@ bolts: {count: 3, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 60s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 60s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
   - {at: 120s, do: reassign, on: b2, envoy: web2.b1.example.com, from: b1, to: b3, id: moved}
   - {at: 180s, do: reassign, on: b2, envoy: web2.b1.example.com, from: b1, to: b2, id: late}
 expect:

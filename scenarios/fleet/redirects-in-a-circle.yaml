@@ -7,7 +7,7 @@ bolts: {count: 2, tier1: 10s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2], by: b1}
-  - {at: 60s, do: enrol, on: b1, hostname: web1.b1.example.com}
+  - {at: 60s, do: enroll, on: b1, hostname: web1.b1.example.com}
   - {at: 90s, do: reassign, on: b1, envoy: web1.b1.example.com, from: b1, to: b2}
   - {at: 120s, fault: keep-image, bolt: b1, as: to-b2}
   - {at: 130s, do: reassign, on: b1, envoy: web1.b1.example.com, from: b2, to: b1}

@@ -8,9 +8,9 @@ bolts: {count: 3, tier1: 10s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 60s, do: enrol, on: b1, hostname: web1.b1.example.com}
+  - {at: 60s, do: enroll, on: b1, hostname: web1.b1.example.com}
   - {at: 90s, do: reassign, on: b2, envoy: web1.b1.example.com, from: b1, to: b2}
-  - {at: 120s, do: enrol, on: b1, hostname: web1.b1.example.com}
+  - {at: 120s, do: enroll, on: b1, hostname: web1.b1.example.com}
   - {at: 180s, do: take-out, on: b3, envoy: web1.b1.example.com, replace: true, id: replaced}
   - {at: 181s, do: take-out, on: b3, envoy: web1.b1.example.com, id: twice}
 expect:

@@ -7,7 +7,7 @@ bolts: {count: 2, tier1: 5s, checkin: 60s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: [b2], by: b1}
-  - {at: 10s, do: enrol, on: b2, hostname: web1.b2.example.com}
+  - {at: 10s, do: enroll, on: b2, hostname: web1.b2.example.com}
   - {at: 40s, fault: agent-crash, envoys: "web1.*", until: 90s}
   - {at: 45s, fault: wipe, bolt: b2}
   - {at: 50s, do: invite, on: b1, as: invite}

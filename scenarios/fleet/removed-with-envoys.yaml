@@ -7,9 +7,9 @@ bolts: {count: 5, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
-  - {at: 60s, do: enrol, on: b3, envoys: 20, hostname: "web{n}.b3.example.com"}
-  - {at: 60s, do: enrol, on: b4, envoys: 20, hostname: "web{n}.b4.example.com"}
-  - {at: 60s, do: enrol, on: b5, envoys: 20, hostname: "web{n}.b5.example.com"}
+  - {at: 60s, do: enroll, on: b3, envoys: 20, hostname: "web{n}.b3.example.com"}
+  - {at: 60s, do: enroll, on: b4, envoys: 20, hostname: "web{n}.b4.example.com"}
+  - {at: 60s, do: enroll, on: b5, envoys: 20, hostname: "web{n}.b5.example.com"}
   - {at: 110s, fault: power-cut, bolt: b4}
   - {at: 110s, fault: wipe, bolt: b5}
   - {at: 120s, do: remove, on: b1, bolt: b3}

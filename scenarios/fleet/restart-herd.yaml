@@ -5,9 +5,9 @@ about: >-
 bolts: {count: 1, tier1: 10s, checkin: 60s}
 steps:
   - {at: 0s, do: found, on: b1}
-  - {at: 10s, do: enrol, on: b1, envoys: 200, hostname: "a{n}.b1.example.com"}
-  - {at: 30s, do: enrol, on: b1, envoys: 200, hostname: "b{n}.b1.example.com"}
-  - {at: 50s, do: enrol, on: b1, envoys: 200, hostname: "c{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 200, hostname: "a{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 200, hostname: "b{n}.b1.example.com"}
+  - {at: 50s, do: enroll, on: b1, envoys: 200, hostname: "c{n}.b1.example.com"}
   - {at: 300s, fault: agent-restart, envoys: "*.b1.example.com"}
 expect:
   - always: {on: b1, busiest_second: 25, since: 299s}

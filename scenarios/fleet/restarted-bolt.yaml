@@ -8,7 +8,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2], by: b1}
   - {at: 10s, do: publish, on: b1, says: first}
-  - {at: 30s, do: enrol, on: b1, envoys: 600, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 600, hostname: "web{n}.b1.example.com"}
   - {at: 1500s, fault: stop, bolt: b1, until: 1503s}
   - {at: 1530s, do: edit, envoys: web7.b1.example.com}
   - {at: 1531s, do: push, on: b2, envoys: web7.b1.example.com}

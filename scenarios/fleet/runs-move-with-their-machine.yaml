@@ -6,7 +6,7 @@ bolts: {count: 3, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 5s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 5s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
   - {at: 10s, do: publish, on: b1, says: one}
   - {at: 30s, fault: resource-fails, envoys: "web1.*", resource: file /etc/scenario}
   - {at: 31s, do: publish, on: b1, says: two}

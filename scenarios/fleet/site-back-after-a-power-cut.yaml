@@ -4,7 +4,7 @@ bolts: {count: 3, tier1: 30s, checkin: 5m}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 20s, do: enrol, on: [b1, b2, b3], envoys: 10, hostname: "web{n}.{name}.example.com"}
+  - {at: 20s, do: enroll, on: [b1, b2, b3], envoys: 10, hostname: "web{n}.{name}.example.com"}
   - {at: 6m, fault: agent-crash, envoys: "*.b2.example.com", until: 7m}
   - {at: 6m, fault: power-cut, bolt: b1, until: 20m}
   - {at: 6m, fault: power-cut, bolt: b2, until: 30m}

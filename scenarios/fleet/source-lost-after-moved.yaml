@@ -10,8 +10,8 @@ steps:
   - {at: 5s, do: admit, bolts: [b1], by: b3}
   - {at: 10s, do: invite, on: b3, as: invite}
   - {at: 15s, do: join, bolt: b2, with: invite}
-  - {at: 60s, do: enrol, on: b1, hostname: web1.b1.example.com}
-  - {at: 60s, do: enrol, on: b2, hostname: web1.b2.example.com}
+  - {at: 60s, do: enroll, on: b1, hostname: web1.b1.example.com}
+  - {at: 60s, do: enroll, on: b2, hostname: web1.b2.example.com}
   - {at: 150s, fault: keep-image, bolt: b1, as: before}
   - {at: 199s, fault: agent-crash, envoys: "web1.*", until: 203s}
   - {at: 200s, do: reassign, on: b3, envoy: web1.b1.example.com, from: b1, to: b3, id: one}

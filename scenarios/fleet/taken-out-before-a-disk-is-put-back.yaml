@@ -5,7 +5,7 @@ bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 31s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
   - {at: 60s, fault: power-cut, bolt: b2, until: 135s}
   - {at: 80s, fault: keep-image, bolt: b2, as: before}
   - {at: 105s, do: takeover, on: b3, bolt: b2}

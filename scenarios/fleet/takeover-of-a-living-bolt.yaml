@@ -7,8 +7,8 @@ bolts: {count: 3, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 60s, do: enrol, on: b3, envoys: 10, hostname: "near{n}.b3.example.com"}
-  - {at: 60s, do: enrol, on: b3, envoys: 10, hostname: "far{n}.b3.example.com", beside: b1}
+  - {at: 60s, do: enroll, on: b3, envoys: 10, hostname: "near{n}.b3.example.com"}
+  - {at: 60s, do: enroll, on: b3, envoys: 10, hostname: "far{n}.b3.example.com", beside: b1}
   - {at: 120s, fault: partition, groups: [[b1, b2], [b3]], until: 400s}
   - {at: 180s, do: takeover, on: b2, bolt: b3, id: dead}
   - {at: 450s, do: reassign, on: b1, envoy: far1.b3.example.com, from: b1, to: b3, id: offered}

@@ -7,8 +7,8 @@ bolts: {count: 5, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
-  - {at: 60s, do: enrol, on: b5, envoys: 10, hostname: "left{n}.b5.example.com", beside: b1}
-  - {at: 60s, do: enrol, on: b5, envoys: 10, hostname: "right{n}.b5.example.com", beside: b3}
+  - {at: 60s, do: enroll, on: b5, envoys: 10, hostname: "left{n}.b5.example.com", beside: b1}
+  - {at: 60s, do: enroll, on: b5, envoys: 10, hostname: "right{n}.b5.example.com", beside: b3}
   - {at: 120s, fault: power-cut, bolt: b5, until: 500s}
   - {at: 121s, fault: partition, groups: [[b1, b2], [b3, b4, b5]], until: 400s}
   - {at: 180s, do: takeover, on: b1, bolt: b5, id: left}

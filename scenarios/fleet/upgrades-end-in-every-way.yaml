@@ -7,8 +7,8 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}
   - {at: 5s, do: install-servers, bolts: [b1, b2], version: 0.10.0}
-  - {at: 10s, do: enrol, on: b2, envoys: 5, hostname: "web{n}.b2.example.com"}
-  - {at: 10s, do: enrol, on: b1, envoys: 160, hostname: "db{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b2, envoys: 5, hostname: "web{n}.b2.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 160, hostname: "db{n}.b1.example.com"}
   - {at: 20s, do: install-agents, envoys: "*", version: 0.9.0, trial: 40s}
   - {at: 21s, do: install-agents, envoys: web2.b2.example.com, version: 0.9.0, upgrade: fails}
   - {at: 21s, do: install-agents, envoys: web4.b2.example.com, version: 0.9.0, upgrade: hangs}

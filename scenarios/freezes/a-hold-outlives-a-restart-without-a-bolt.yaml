@@ -2,7 +2,7 @@ name: a hold outlives a restart without a bolt, and both kinds end by themselves
 about: The agent starts while its server is off, and makes no run before the hold's time is up.
 bolts: {count: 1, tier1: 5s, checkin: 10s, each: {b1: {standalone: true}}}
 steps:
-  - {at: 5s, do: enrol, on: [b1], envoys: 2, hostname: "web{n}.{name}.example.com"}
+  - {at: 5s, do: enroll, on: [b1], envoys: 2, hostname: "web{n}.{name}.example.com"}
   - {at: 10s, do: publish, on: b1, says: old}
   - {at: 30s, do: hold, on: b1, envoy: web1.b1.example.com, for: 3m}
   - {at: 30s, do: freeze, on: b1, pattern: "web2.*", for: 3m}

@@ -4,7 +4,7 @@ bolts: {count: 2, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 10s, do: enrol, on: [b1, b2], envoys: 3, hostname: "web{n}.{name}.example.com"}
+  - {at: 10s, do: enroll, on: [b1, b2], envoys: 3, hostname: "web{n}.{name}.example.com"}
   - {at: 20s, do: publish, on: b1, says: old}
   - {at: 50s, do: freeze, on: b2, pattern: "web1.*"}
   - {at: 60s, do: publish, on: b1, says: new, plan: {waves: [{canaries: 1}, {match: ["web1.*"]}, {match: ["web2.*"]}, rest]}}

@@ -2,7 +2,7 @@ name: the freeze and hold of a standalone server hold in the spanner that it fou
 about: Its machines are drained to another bolt, and the held one restarts. Both orders are ended there.
 bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b1: {standalone: true}}}
 steps:
-  - {at: 5s, do: enrol, on: [b1], envoys: 3, hostname: "web{n}.{name}.example.com"}
+  - {at: 5s, do: enroll, on: [b1], envoys: 3, hostname: "web{n}.{name}.example.com"}
   - {at: 10s, do: publish, on: b1, says: old}
   - {at: 30s, do: freeze, on: b1, pattern: "web1.*"}
   - {at: 30s, do: hold, on: b1, envoy: web2.b1.example.com}

@@ -4,7 +4,7 @@ bolts: {count: 1, tier1: 5s, checkin: 5s}
 settle: 2m
 steps:
   - {at: 0s, do: found, on: b1}
-  - {at: 10s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
   - {at: 20s, do: publish, on: b1, says: old}
   - {at: 40s, do: publish, on: b1, says: new, plan: {waves: [{match: [web1.*]}, rest], bake: 90s}}
   - {at: 55s, fault: disk-full, bolt: b1, until: 70s}

@@ -6,6 +6,6 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 20s, fault: isolate, bolts: b3, until: 41s}
-  - {at: 21s, do: enrol, on: b3, envoys: 1, hostname: "web{n}.b3.example.com"}
+  - {at: 21s, do: enroll, on: b3, envoys: 1, hostname: "web{n}.b3.example.com"}
   - {at: 40s, do: remove, on: b1, bolt: b3}
   - {at: 60s, fault: stop, bolt: b3}

@@ -5,7 +5,7 @@ settle: 2m
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: publish, on: b1, says: first}
-  - {at: 10s, do: enrol, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
   - {at: 30s, fault: keep-image, bolt: b1, as: backup}
   - {at: 35s, do: publish, on: b1, says: second}
   - {at: 60s, fault: old-image, bolt: b1, image: backup}

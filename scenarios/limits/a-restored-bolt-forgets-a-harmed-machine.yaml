@@ -5,7 +5,7 @@ settle: 3m
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 10s, do: enrol, on: [b1, b2], envoys: 2, hostname: "web{n}.{name}.example.com"}
+  - {at: 10s, do: enroll, on: [b1, b2], envoys: 2, hostname: "web{n}.{name}.example.com"}
   - {at: 20s, do: publish, on: b1, says: old}
   - {at: 50s, fault: keep-image, bolt: b2, as: before}
   - {at: 60s, do: publish, on: b1, says: new, plan: {waves: [{match: [web1.b1.example.com]}, {match: [web1.b2.example.com]}, rest], bake: 30s, guard: 1h}, harm: {does: cuts-off, envoys: web1.b2.example.com}}

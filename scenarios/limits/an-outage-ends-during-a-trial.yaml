@@ -4,7 +4,7 @@ bolts: {count: 1, tier1: 5s, checkin: 10s}
 settle: 3m
 steps:
   - {at: 0s, do: found, on: b1}
-  - {at: 10s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
   - {at: 20s, do: publish, on: b1, says: old}
   - {at: 60s, do: publish, on: b1, says: harmless, plan: {waves: [{canaries: 1}, rest], bake: 60s, guard: 40s}}
   - {at: 75s, fault: power-cut, bolt: b1, until: 130s}

@@ -6,8 +6,8 @@ settle: 5m
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 10s, do: enrol, on: b1, hostname: web1.b1.example.com}
-  - {at: 100s, do: enrol, on: b1, hostname: db1.b1.example.com}
+  - {at: 10s, do: enroll, on: b1, hostname: web1.b1.example.com}
+  - {at: 100s, do: enroll, on: b1, hostname: db1.b1.example.com}
   - {at: 100s100ms, fault: agent-crash, envoys: "*"}
   - {at: 100s100ms, fault: power-cut, bolt: b1}
   - {at: 200s, do: promote, on: b2}

@@ -5,7 +5,7 @@ settle: 3m
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 10s, do: enrol, on: [b1, b3], envoys: 2, hostname: "web{n}.{name}.example.com"}
+  - {at: 10s, do: enroll, on: [b1, b3], envoys: 2, hostname: "web{n}.{name}.example.com"}
   - {at: 20s, do: publish, on: b3, says: one}
   - {at: 39s, fault: delay, to: b1, by: 5s..5s, until: 42s}
   - {at: 40s, do: publish, on: b1, says: two}

@@ -6,4 +6,4 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 15s, do: publish-crates, on: b1, says: one, lines: [{match: "*", crates: [assets]}]}
   - {at: 30s, do: lose-files, bolt: b1}
-  - {at: 35s, do: enrol, on: b1, hostname: late.b1.example.com}
+  - {at: 35s, do: enroll, on: b1, hostname: late.b1.example.com}

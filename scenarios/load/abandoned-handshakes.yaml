@@ -6,10 +6,10 @@ bolts: {count: 1, checkin: 15s, costs: {connection: 500ms}}
 agents: {spread: false}
 steps:
   - {at: 0s, do: found, on: b1}
-  - {at: 10s, do: enrol, on: b1, envoys: 20, hostname: "web{n}.b1.example.com"}
-  - {at: 2m, do: enrol, on: b1, envoys: 20, hostname: "db{n}.b1.example.com"}
-  - {at: 4m, do: enrol, on: b1, envoys: 20, hostname: "mail{n}.b1.example.com"}
-  - {at: 6m, do: enrol, on: b1, envoys: 20, hostname: "app{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 20, hostname: "web{n}.b1.example.com"}
+  - {at: 2m, do: enroll, on: b1, envoys: 20, hostname: "db{n}.b1.example.com"}
+  - {at: 4m, do: enroll, on: b1, envoys: 20, hostname: "mail{n}.b1.example.com"}
+  - {at: 6m, do: enroll, on: b1, envoys: 20, hostname: "app{n}.b1.example.com"}
   - {at: 10m, fault: restart, bolt: b1}
 expect:
   - {at: 599s, expect: {agents_waiting: 0}}

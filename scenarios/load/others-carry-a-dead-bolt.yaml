@@ -8,7 +8,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 10s, do: publish, on: b1, says: v1}
-  - {at: 30s, do: enrol, on: [b1, b2, b3], envoys: 150, hostname: "web{n}.{name}.example.com"}
+  - {at: 30s, do: enroll, on: [b1, b2, b3], envoys: 150, hostname: "web{n}.{name}.example.com"}
   - {at: 10m, fault: power-cut, bolt: b3}
   - {at: 15m, do: takeover, on: b1, bolt: b3}
 expect:

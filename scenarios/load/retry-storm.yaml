@@ -7,9 +7,9 @@ bolts: {count: 1, checkin: 1m, speed: 2%}
 agents: {spread: false}
 steps:
   - {at: 0s, do: found, on: b1}
-  - {at: 10s, do: enrol, on: b1, envoys: 50, hostname: "web{n}.b1.example.com"}
-  - {at: 3m, do: enrol, on: b1, envoys: 50, hostname: "db{n}.b1.example.com"}
-  - {at: 6m, do: enrol, on: b1, envoys: 50, hostname: "mail{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 50, hostname: "web{n}.b1.example.com"}
+  - {at: 3m, do: enroll, on: b1, envoys: 50, hostname: "db{n}.b1.example.com"}
+  - {at: 6m, do: enroll, on: b1, envoys: 50, hostname: "mail{n}.b1.example.com"}
   - {at: 10m, fault: restart, bolt: b1}
 expect:
   - {at: 599s, expect: {agents_waiting: 0}}

@@ -6,7 +6,7 @@ rules: [AG-24]
 bolts: {count: 1, checkin: 5m}
 steps:
   - {at: 0s, do: found, on: b1}
-  - {at: 5s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 5s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
   - {at: 10s, fault: resource-fails, envoys: web1.b1.example.com, resource: directory /srv/scenario, until: 35s}
   - {at: 10s, fault: resource-fails, envoys: web2.b1.example.com, resource: directory /srv/scenario, until: 130s}
   - {at: 15s, do: publish, on: b1, says: first}

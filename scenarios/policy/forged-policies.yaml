@@ -5,7 +5,7 @@ bolts: {count: 1, tier1: 5s, checkin: 4s}
 settle: 2m
 steps:
   - {at: 0s, do: found, on: b1}
-  - {at: 1s, do: enrol, on: b1, hostname: web1.b1.example.com}
+  - {at: 1s, do: enroll, on: b1, hostname: web1.b1.example.com}
   - {at: 2s, do: publish, on: b1, says: signed}
   - {at: 3s, id: first, do: set-authors, on: b1, keys: [anna, anna-2, bob, carol, dan], need: 2}
   - {at: 15s, do: forge-policy, envoys: "*", offer: unsigned}

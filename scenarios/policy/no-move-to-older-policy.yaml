@@ -8,7 +8,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 40s, do: publish, on: b1, says: old}
-  - {at: 60s, do: enrol, on: b1, hostname: "web{n}.b1.example.com"}
+  - {at: 60s, do: enroll, on: b1, hostname: "web{n}.b1.example.com"}
   - {at: 100s, fault: disk-slow, bolt: b3, by: 30s, until: 200s}
   - {at: 110s, do: publish, on: b1, says: new}
   - {at: 120s, do: reassign, on: b2, envoy: web1.b1.example.com, from: b1, to: b3, id: early}

@@ -6,7 +6,7 @@ rules: [PO-103]
 bolts: {count: 1, checkin: 10s, each: {b1: {standalone: true}}}
 steps:
   - {at: 5s, do: publish, on: b1, says: first}
-  - {at: 10s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
   - {at: 40s, fault: keep-image, bolt: b1, as: backup}
   - {at: 50s, do: publish, on: b1, says: second}
   - {at: 51s, do: publish, on: b1, says: third}

@@ -8,7 +8,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 20s, do: publish, on: b1, says: first}
-  - {at: 25s, do: enrol, on: b3, envoys: 4, hostname: "web{n}.b3.example.com"}
+  - {at: 25s, do: enroll, on: b3, envoys: 4, hostname: "web{n}.b3.example.com"}
   - {at: 45s, fault: keep-image, bolt: b3, as: backup}
   - {at: 50s, fault: partition, groups: [[b1, b2], [b3]], until: 100s}
   - {at: 60s, do: publish, on: b3, says: second}

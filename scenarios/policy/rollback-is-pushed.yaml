@@ -7,8 +7,8 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 20s, do: publish, on: b1, says: good}
-  - {at: 40s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
-  - {at: 40s, do: enrol, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
+  - {at: 40s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 40s, do: enroll, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
   - {at: 70s, do: publish, on: b1, says: bad}
   - {at: 80s, do: push, on: b1, envoys: "*"}
   - {at: 95s, fault: partition, groups: [[b1, b2], [b3]], until: 130s}

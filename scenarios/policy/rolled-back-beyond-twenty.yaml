@@ -7,7 +7,7 @@ settle: 3m
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 20s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 20s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
   - {at: 30s, do: publish-crates, on: b2, says: good, lines: [{match: "*", crates: [base, assets]}]}
   - {at: 35s, do: publish-crates, on: b2, says: other files, lines: [{match: "*", crates: [base, assets]}], edition: 2}
   - {at: 46s, do: publish, on: b2, says: version 3}

@@ -7,7 +7,7 @@ rules: [PO-131]
 bolts: {count: 3, tier1: 5s, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 3m
 steps:
-  - {at: 1s, do: enrol, on: b1, hostname: web1.b1.example.com}
+  - {at: 1s, do: enroll, on: b1, hostname: web1.b1.example.com}
   - {at: 10s, do: publish-crates, on: b1, says: good, lines: [{match: "*", crates: [base, assets]}]}
   - {at: 15s, do: publish-crates, on: b1, says: other files, lines: [{match: "*", crates: [base, assets]}], edition: 2}
   - {at: 20s, do: publish, on: b1, says: last alone}
@@ -16,8 +16,8 @@ steps:
   - {at: 40s, do: found, on: b1}
   - {at: 50s, do: found, on: b1}
   - {at: 51s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 70s, do: enrol, on: b2, hostname: web1.b2.example.com}
-  - {at: 70s, do: enrol, on: b3, hostname: web1.b3.example.com}
+  - {at: 70s, do: enroll, on: b2, hostname: web1.b2.example.com}
+  - {at: 70s, do: enroll, on: b3, hostname: web1.b3.example.com}
   - {at: 90s, do: publish, on: b2, says: in the spanner}
   - {at: 90.001s, fault: crash-at-effect, bolt: b1, number: 6, until: 95s}
   - {at: 110s, fault: restart, bolt: b1}

@@ -6,7 +6,7 @@ settle: 2m
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}
-  - {at: 3s, do: enrol, on: b1, hostname: web1.b1.example.com}
+  - {at: 3s, do: enroll, on: b1, hostname: web1.b1.example.com}
   - {at: 10s, do: publish-crates, on: b1, says: good, lines: [{match: "*", crates: [web, assets]}]}
   - {at: 15s, do: publish-crates, on: b1, says: bad, lines: [{match: "*", crates: [web, assets]}], edition: 2}
   - {at: 20s, do: roll-back-by, on: b2, versions: 1}

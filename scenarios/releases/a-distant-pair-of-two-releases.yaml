@@ -14,7 +14,7 @@ bolts:
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}
-  - {at: 20s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 20s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
   - {at: 30s, do: upgrade, bolts: b1}
   - {at: 60s, id: new, do: publish, on: b1, says: one, files: {size: 2kB, count: 150}}
   - {at: 120s, id: unchanged, do: publish, on: b1, says: two, files: {size: 2kB, count: 150}}

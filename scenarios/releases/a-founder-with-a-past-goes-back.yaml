@@ -6,14 +6,14 @@ rules: [PO-131]
 bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b1: {standalone: true}, b2: {release: 0.6.0}}}
 settle: 2m
 steps:
-  - {at: 1s, do: enrol, on: b1, hostname: web1.b1.example.com}
+  - {at: 1s, do: enroll, on: b1, hostname: web1.b1.example.com}
   - {at: 10s, do: publish, on: b1, says: first, files: {size: 1KiB}}
   - {at: 15s, do: publish, on: b1, says: second}
   - {at: 20s, do: publish, on: b1, says: third}
   - {at: 30s, do: grow, bolt: b1}
   - {at: 40s, do: found, on: b1}
   - {at: 41s, do: admit, bolts: b2, by: b1}
-  - {at: 50s, do: enrol, on: b2, hostname: web1.b2.example.com}
+  - {at: 50s, do: enroll, on: b2, hostname: web1.b2.example.com}
   - {at: 70s, do: rollback, on: b1, version: 1}
   - {at: 100s, do: downgrade, bolts: b1}
   - {at: 130s, do: publish, on: b1, says: by the last release}

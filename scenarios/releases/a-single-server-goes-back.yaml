@@ -4,7 +4,7 @@ rules: [UP-9]
 bolts: {count: 1, checkin: 10s, release: 0.6.0, each: {b1: {standalone: true}}}
 steps:
   - {at: 2s, do: upgrade, bolts: b1}
-  - {at: 10s, do: enrol, on: b1, envoys: 1, hostname: "web{n}.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 1, hostname: "web{n}.example.com"}
   - {at: 20s, do: publish, on: b1, says: old}
   - {at: 40s, do: publish, on: b1, says: new, plan: {waves: [rest]}}
   - {at: 150s, do: downgrade, bolts: b1}

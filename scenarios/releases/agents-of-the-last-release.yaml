@@ -6,7 +6,7 @@ agents: {release: 0.6.0, each: {"web3.*": {release: current}}}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 10s, do: enrol, on: [b2, b3], envoys: 3, hostname: "web{n}.{name}.example.com"}
+  - {at: 10s, do: enroll, on: [b2, b3], envoys: 3, hostname: "web{n}.{name}.example.com"}
   - {at: 20s, do: publish, on: b1, says: good}
   - {at: 40s, do: publish, on: b1, says: bad}
   - {at: 60s, do: roll-back-by, on: b1, versions: 1}

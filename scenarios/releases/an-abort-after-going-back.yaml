@@ -5,7 +5,7 @@ settle: 1m
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}
-  - {at: 10s, do: enrol, on: [b1, b2], envoys: 1, hostname: "web{n}.{name}.example.com"}
+  - {at: 10s, do: enroll, on: [b1, b2], envoys: 1, hostname: "web{n}.{name}.example.com"}
   - {at: 15s, do: publish-crates, on: b1, says: old, lines: [{match: "*", crates: [base]}]}
   - {at: 40s, do: publish-crates, on: b2, says: new, lines: [{match: "*", crates: [base, web]}], plan: {waves: [{match: [web1.b1.example.com]}, rest], bake: 5m}}
   - {at: 70s, do: downgrade, bolts: b1, envoys: "*"}

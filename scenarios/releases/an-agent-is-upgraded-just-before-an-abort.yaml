@@ -7,7 +7,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
-  - {at: 31s, do: enrol, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
   - {at: 46s, do: publish-crates, on: b4, says: at 40s bad, lines: [{match: web2.*, crates: []}, {match: web1.*, crates: [accounts]}, {match: web1.b1.example.com, crates: []}], without: [], edition: 1, stacks: checked}
   - {at: 58s443ms, do: publish-crates, on: b1, says: ports, lines: [{match: web1.b5.example.com, port: 8002, crates: [web]}, {match: web2.b1.example.com, port: 8002, crates: [web]}, {match: web1.b1.example.com, port: 8002, crates: [web]}, {match: "*", port: 8002, crates: [web]}], edition: 2, plan: {waves: [{canaries: 2}, {match: [web2.*], bake: 24s}, rest]}, confirm: 300ms, leave_behind: true}
   - {at: 1m, do: upgrade, envoys: "*"}

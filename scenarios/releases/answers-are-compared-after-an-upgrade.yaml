@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
   - {at: 1m4s372ms, do: downgrade, bolts: b2}
   - {at: 1m7s340ms, fault: lose-disk, bolt: b3, until: 1m34s878ms}
   - {at: 1m8s457ms, do: compare-answers, on: b2, source: local, id: asked}

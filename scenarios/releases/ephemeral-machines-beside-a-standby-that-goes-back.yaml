@@ -8,7 +8,7 @@ steps:
 
   - {at: 20s, do: upgrade, bolts: b2}
   - {at: 40s, do: make-token, on: b1, as: web, hostnames: "{id}.web.b1.example.com", uses: 3}
-  - {at: 45s, do: enrol-with, enrollment_token: web, envoys: 3, hostname: "{id}"}
+  - {at: 45s, do: enroll-with, enrollment_token: web, envoys: 3, hostname: "{id}"}
   - {at: 70s, do: downgrade, bolts: b2}
   - {at: 90s, fault: agent-leave, envoys: "*.web.b1.example.com"}
   - {at: 4m, do: upgrade, bolts: b2}

@@ -5,7 +5,7 @@ bolts: {count: 2, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}
-  - {at: 10s, do: enrol, on: [b1, b2], envoys: 3, hostname: "web{n}.{name}.example.com"}
+  - {at: 10s, do: enroll, on: [b1, b2], envoys: 3, hostname: "web{n}.{name}.example.com"}
   - {at: 20s, do: publish, on: b1, says: one}
   - {at: 40s, do: take-out, on: b1, envoy: web3.b2.example.com}
   - {at: 60s, do: downgrade, bolts: b2, envoys: "*.b2.example.com"}

@@ -8,7 +8,7 @@ agents: {release: 0.6.0}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 10s, do: enrol, on: [b1, b2, b3], envoys: 2, hostname: "web{n}.{name}.example.com"}
+  - {at: 10s, do: enroll, on: [b1, b2, b3], envoys: 2, hostname: "web{n}.{name}.example.com"}
   - {at: 20s, do: publish, on: b1, says: before}
   - {at: 40s, do: upgrade, bolts: b1, takes: 5s}
   - {at: 60s, do: publish, on: b1, says: at an upgraded bolt}

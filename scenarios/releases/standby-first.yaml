@@ -13,7 +13,7 @@ bolts:
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}
-  - {at: 20s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 20s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
   - {at: 30s, do: upgrade, bolts: b2}
   - {at: 50s, do: publish, on: b1, says: one}
   - {at: 70s, do: upgrade, bolts: b1}

@@ -7,7 +7,7 @@ bolts: {count: 3, tier1: 2s, tier2: 20s, checkin: 5s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 10s, do: enrol, on: b2, envoys: 2, beside: b1, hostname: "web{n}.b2.example.com"}
+  - {at: 10s, do: enroll, on: b2, envoys: 2, beside: b1, hostname: "web{n}.b2.example.com"}
   - {at: 30s, fault: isolate, bolts: b2, until: 120s}
   - {at: 32s, do: take-out, on: b2, envoy: web1.b2.example.com, id: out}
   - {at: 45s, do: takeover, on: b1, bolt: b2}

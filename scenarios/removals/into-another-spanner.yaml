@@ -6,7 +6,7 @@ rules: [PL-19, PL-104, GR-3]
 bolts: {count: 2, tier1: 2s, tier2: 20s, checkin: 5s, each: {b2: {standalone: true}}}
 steps:
   - {at: 0s, do: found, on: b1}
-  - {at: 1s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 1s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
   - {at: 15s, fault: agent-crash, envoys: web1.b2.example.com, until: 100s}
   - {at: 20s, do: take-out, on: b2, envoy: web1.b2.example.com}
   - {at: 30s, do: grow, bolt: b2}

@@ -5,8 +5,8 @@ bolts: {count: 3, tier1: 2s, checkin: 5s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 10s, do: enrol, on: b1, hostname: web.b1.example.com}
-  - {at: 10s, do: enrol, on: b2, hostname: web.b2.example.com}
+  - {at: 10s, do: enroll, on: b1, hostname: web.b1.example.com}
+  - {at: 10s, do: enroll, on: b2, hostname: web.b2.example.com}
   - {at: 20s, fault: stop, bolt: b2, until: 40s}
   - {at: 30s, do: take-out, on: b1, envoy: web.b1.example.com}
   - {at: 35s, fault: isolate, bolts: b2, until: 70s}

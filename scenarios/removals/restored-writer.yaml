@@ -7,7 +7,7 @@ bolts: {count: 3, tier1: 2s, tier2: 20s, checkin: 5s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 10s, do: enrol, on: b2, envoys: 4, hostname: "web{n}.b2.example.com"}
+  - {at: 10s, do: enroll, on: b2, envoys: 4, hostname: "web{n}.b2.example.com"}
   - {at: 20s, do: take-out, on: b2, envoy: web1.b2.example.com}
   - {at: 25s, fault: keep-image, bolt: b2, as: night}
   - {at: 30s, do: take-out, on: b2, envoy: web2.b2.example.com}

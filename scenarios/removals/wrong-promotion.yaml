@@ -13,7 +13,7 @@ bolts:
 steps:
   - {at: 1s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: b2, by: b1}
-  - {at: 5s, do: enrol, on: b1, beside: b2, envoys: 2, hostname: "web{n}.example.com"}
+  - {at: 5s, do: enroll, on: b1, beside: b2, envoys: 2, hostname: "web{n}.example.com"}
   - {at: 20s, fault: partition, groups: [[b1], [b2]], until: 65s}
   - {at: 22s, do: take-out, on: b1, envoy: web1.example.com, id: out}
   - {at: 35s, do: promote, on: b2, id: promotion}

@@ -7,7 +7,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: backup, bolt: b1, as: first}
   - {at: 2s, do: admit, bolts: [b2], by: b1}
-  - {at: 10s, do: enrol, on: [b1, b2], hostname: "web.{name}.example.com"}
+  - {at: 10s, do: enroll, on: [b1, b2], hostname: "web.{name}.example.com"}
   - {at: 20s, do: publish, on: b1, says: old}
   - {at: 60s, do: publish, on: b1, says: new, plan: {waves: [{match: [web.b1.example.com]}, rest], bake: 60s}}
   - {at: 72s, do: restore, bolt: b1, backup: first}

@@ -4,7 +4,7 @@ rules: [BK-101, BK-105]
 bolts: {count: 1, tier1: 5s, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 1m
 steps:
-  - {at: 10s, do: enrol, on: b1, envoys: 5, hostname: "web{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 5, hostname: "web{n}.b1.example.com"}
   - {at: 20s, do: publish, on: b1, says: old}
   - {at: 40s, do: backup, bolt: b1, as: night}
   - {at: 60s, do: publish, on: b1, says: new}

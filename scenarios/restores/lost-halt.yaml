@@ -4,7 +4,7 @@ rules: [BK-103]
 bolts: {count: 1, tier1: 5s, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 30s
 steps:
-  - {at: 10s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
   - {at: 20s, do: publish, on: b1, says: old}
   - {at: 50s, do: publish, on: b1, says: new, plan: {waves: [{match: [web1.b1.example.com]}, rest], bake: 30s}}
   - {at: 55s, do: backup, bolt: b1, as: night}

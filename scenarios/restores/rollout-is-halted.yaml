@@ -6,7 +6,7 @@ settle: 3m
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 10s, do: enrol, on: [b1, b2], envoys: 3, hostname: "web{n}.{name}.example.com"}
+  - {at: 10s, do: enroll, on: [b1, b2], envoys: 3, hostname: "web{n}.{name}.example.com"}
   - {at: 20s, do: publish, on: b1, says: old}
   - {at: 50s, do: backup, bolt: b2, as: night}
   - {at: 60s, do: publish, on: b1, says: bad, plan: {waves: [{match: [web1.b2.example.com]}, rest], bake: 60s}, harm: {does: cuts-off}}

@@ -6,7 +6,7 @@ rules: [BK-105]
 bolts: {count: 3, tier1: 5s, checkin: 10s, each: {b1: {standalone: true}, b2: {standalone: true}, b3: {standalone: true}}}
 settle: 1m
 steps:
-  - {at: 10s, do: enrol, on: [b1, b2, b3], hostname: "web.{name}.example.com"}
+  - {at: 10s, do: enroll, on: [b1, b2, b3], hostname: "web.{name}.example.com"}
   - {at: 20s, do: publish, on: b1, says: first}
   - {at: 20s, do: publish, on: b2, says: second}
   - {at: 20s, do: publish, on: b3, says: third}

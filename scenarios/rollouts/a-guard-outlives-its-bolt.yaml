@@ -4,7 +4,7 @@ bolts: {count: 2, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 10s, do: enrol, on: b1, hostname: web.b1.example.com}
+  - {at: 10s, do: enroll, on: b1, hostname: web.b1.example.com}
   - {at: 20s, do: publish-crates, on: b1, says: ports, lines: [{match: "*", crates: [web], port: 1}]}
   - {at: 59s, fault: partition, groups: [[b1], [b2]], until: 91s}
   - {at: 60s, do: publish-crates, on: b1, says: ports, lines: [{match: "*", crates: [web], port: 2}], plan: {waves: [{canaries: 1}, rest], bake: 10m}}

@@ -4,7 +4,7 @@ bolts: {count: 2, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 10s, do: enrol, on: [b1, b2], envoys: 2, hostname: "web{n}.{name}.example.com"}
+  - {at: 10s, do: enroll, on: [b1, b2], envoys: 2, hostname: "web{n}.{name}.example.com"}
   - {at: 20s, do: publish, on: b1, says: old}
   - {at: 60s, do: publish, on: b1, says: firewall, plan: {waves: [{match: [web1.b2.example.com]}, rest], guard: 40s}, harm: {does: cuts-off}}
   - {at: 90s, fault: agent-restart, envoys: web1.b2.example.com}

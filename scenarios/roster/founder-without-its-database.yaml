@@ -7,7 +7,7 @@ bolts: {count: 2, tier1: 30s, checkin: 5s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: [b2], by: b1}
-  - {at: 10s, do: enrol, on: b1, hostname: web1.b1.example.com}
+  - {at: 10s, do: enroll, on: b1, hostname: web1.b1.example.com}
   - {at: 150s, fault: wipe, bolt: b1}
   - {at: 152s, do: found, on: b1, id: again}
   - {at: 154s, do: invite, on: b2, as: invite}

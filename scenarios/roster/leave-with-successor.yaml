@@ -7,7 +7,7 @@ bolts: {count: 3, also: [heir], patterns: "*.{name}.example.com", tier1: 5s, che
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 20s, do: enrol, on: b3, envoys: 20, hostname: "web{n}.b3.example.com"}
+  - {at: 20s, do: enroll, on: b3, envoys: 20, hostname: "web{n}.b3.example.com"}
   - {at: 40s, do: leave, bolt: b3, successor: heir}
   - {at: 50s, do: invite, on: b1, as: any, ttl: 1h}
   - {at: 55s, do: join, bolt: heir, via: b1, with: any}

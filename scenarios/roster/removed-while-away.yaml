@@ -7,7 +7,7 @@ bolts: {count: 4, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
+  - {at: 30s, do: enroll, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
   - {at: 60s, fault: isolate, bolts: b3, until: 120s}
   - {at: 70s, do: admit, bolts: b4, by: b1}
   - {at: 80s, do: remove, on: b1, bolt: b3}

@@ -7,7 +7,7 @@ bolts: {count: 4, patterns: "*.{name}.example.com", tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 60s, do: enrol, on: b3, envoys: 20, hostname: "web{n}.b3.example.com"}
+  - {at: 60s, do: enroll, on: b3, envoys: 20, hostname: "web{n}.b3.example.com"}
   - {at: 90s, do: claim, bolt: b2, patterns: ["*.b2.example.com", "*.b2.example.org"]}
   - {at: 100s, do: mark, bolt: b2, as: honest}
   - {at: 120s, do: remove, on: b2, bolt: b3}

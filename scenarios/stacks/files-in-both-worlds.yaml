@@ -3,7 +3,7 @@ about: The folder pages has no package, service or command, so vigosim real play
 bolts: {count: 1, checkin: 5s, each: {b1: {standalone: true}}}
 steps:
   - {at: 1s, do: publish, on: b1, stacks: pages}
-  - {at: 2s, do: enrol-hosts, on: b1, hostnames: [web.b1.example.com, db.b1.example.com]}
+  - {at: 2s, do: enroll-hosts, on: b1, hostnames: [web.b1.example.com, db.b1.example.com]}
 expect:
   - finally: {on: b1, gives: pages}
   - finally: {envoy: web.b1.example.com, has: file /srv/www/index.html, content: "<h1>WELCOME to web.b1.example.com</h1>\n"}

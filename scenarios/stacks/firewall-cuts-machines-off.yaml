@@ -6,8 +6,8 @@ bolts: {count: 2, tier1: 5s, checkin: 20s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: b2, by: b1}
-  - {at: 10s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
-  - {at: 10s, do: enrol, on: b2, envoys: 2, hostname: "db{n}.b2.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b2, envoys: 2, hostname: "db{n}.b2.example.com"}
   - {at: 20s, do: publish, on: b1, stacks: v1}
   - {at: 60s, do: publish, on: b1, stacks: v3, harm: {does: cuts-off, resource: file /etc/nftables.conf}}
   - {at: 180s, do: rollback, on: b1, version: 1}

@@ -6,8 +6,8 @@ bolts: {count: 2, tier1: 5s, checkin: 20s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: b2, by: b1}
-  - {at: 10s, do: enrol, on: [b1, b2], envoys: 2, hostname: "web{n}.{name}.example.com"}
-  - {at: 10s, do: enrol, on: b2, hostname: db1.b2.example.com}
+  - {at: 10s, do: enroll, on: [b1, b2], envoys: 2, hostname: "web{n}.{name}.example.com"}
+  - {at: 10s, do: enroll, on: b2, hostname: db1.b2.example.com}
   - {at: 20s, fault: resource-fails, envoys: web2.b1.example.com, resource: package nginx, until: 100s}
   - {at: 30s, do: publish, on: b1, stacks: v1}
   - {at: 120s, do: edit, envoys: "db*", resource: file /etc/nftables.conf}

@@ -6,8 +6,8 @@ bolts: {count: 2, tier1: 5s, checkin: 20s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: b2, by: b1}
-  - {at: 10s, do: enrol, on: b1, envoys: 2, hostname: "db{n}.b1.example.com"}
-  - {at: 10s, do: enrol, on: b1, envoys: 5, hostname: "web{n}.b1.example.com", site: basement}
+  - {at: 10s, do: enroll, on: b1, envoys: 2, hostname: "db{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 5, hostname: "web{n}.b1.example.com", site: basement}
   - {at: 20s, do: publish, on: b1, stacks: v1}
   - {at: 60s, fault: isolate, bolts: basement, until: 5m}
   - {at: 2m, do: edit, envoys: "web*", resource: service nginx}

@@ -6,8 +6,8 @@ bolts: {count: 2, tier1: 5s, checkin: 20s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: b2, by: b1}
-  - {at: 10s, do: enrol, on: [b1, b2], envoys: 3, hostname: "web{n}.{name}.example.com"}
-  - {at: 10s, do: enrol, on: b2, hostname: db1.b2.example.com}
+  - {at: 10s, do: enroll, on: [b1, b2], envoys: 3, hostname: "web{n}.{name}.example.com"}
+  - {at: 10s, do: enroll, on: b2, hostname: db1.b2.example.com}
   - {at: 20s, do: publish, on: b1, stacks: v1}
   - {at: 60s, do: publish, on: b1, stacks: v2, harm: {does: fails, contains: ssl_sesion_cache, shows_in: service nginx}}
   - {at: 120s, do: rollback, on: b2, version: 1}

@@ -13,7 +13,7 @@ bolts:
 steps:
   - {at: 1s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: b2, by: b1}
-  - {at: 10s, do: enrol, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
   - {at: 40s, fault: power-cut, bolt: b1, until: 50s}
   - {at: 40s, fault: power-cut, bolt: b2, until: 50s}
 expect:

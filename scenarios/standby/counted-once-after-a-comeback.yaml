@@ -7,7 +7,7 @@ settle: 6m
 steps:
   - {at: 1s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: b2, by: b1}
-  - {at: 10s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
   - {at: 150s, fault: crash, bolt: b1, until: 600s}
   - {at: 160s, do: promote, on: b2}
   - {at: 599s, fault: delay, by: 200ms, until: 603s}

@@ -14,7 +14,7 @@ bolts:
 steps:
   - {at: 1s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: b2, by: b1}
-  - {at: 10s, do: enrol, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
   - {at: 20s, do: publish, on: b1, says: first}
   - {at: 40s, do: take-out, on: b1, envoy: web1.b1.example.com, id: out}
   - {at: 40100ms, fault: lose-disk, bolt: b1, until: 100s}

@@ -13,7 +13,7 @@ bolts:
 steps:
   - {at: 1s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: b2, by: b1}
-  - {at: 10s, do: enrol, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
   - {at: 20s, fault: keep-image, bolt: b1, as: primary}
   - {at: 20s, fault: keep-image, bolt: b2, as: standby}
   - {at: 30s, do: publish, on: b1, says: first}

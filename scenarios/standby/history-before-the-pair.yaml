@@ -12,7 +12,7 @@ bolts:
     b2: {standalone: true}
 settle: 2m
 steps:
-  - {at: 1s, do: enrol, on: b1, hostname: web1.b1.example.com}
+  - {at: 1s, do: enroll, on: b1, hostname: web1.b1.example.com}
   - {at: 10s, do: publish-crates, on: b1, says: good, lines: [{match: "*", crates: [base, assets]}]}
   - {at: 15s, do: publish, on: b1, says: last alone}
   - {at: 30s, do: found, on: b1}

@@ -13,7 +13,7 @@ bolts:
 steps:
   - {at: 1s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: b2, by: b1}
-  - {at: 10s, do: enrol, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
   - {at: 30s, fault: copy-full, bolt: b2, until: 90s}
   - {at: 31s, do: publish, on: b1, says: first, id: begun}
   - {at: 40s, do: publish, on: b1, says: second, id: later}

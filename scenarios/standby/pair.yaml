@@ -14,11 +14,11 @@ bolts:
 steps:
   - {at: 1s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: b2, by: b1}
-  - {at: 10s, do: enrol, on: b1, envoys: 40, hostname: "web{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 40, hostname: "web{n}.b1.example.com"}
   - {at: 50s, do: promote, on: b2, id: early}
   - {at: 60s, fault: power-cut, bolt: b1, until: 150s}
   - {at: 70s, do: promote, on: b2, id: dead}
-  - {at: 110s, do: enrol, on: b2, envoys: 5, hostname: "new{n}.example.com"}
+  - {at: 110s, do: enroll, on: b2, envoys: 5, hostname: "new{n}.example.com"}
   - {at: 180s, do: return, on: b2, bolt: b1}
   - {at: 190s, do: rebalance, on: b2}
 expect:

@@ -10,7 +10,7 @@ bolts:
 steps:
   - {at: 1s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: b2, by: b1}
-  - {at: 20s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.example.com"}
+  - {at: 20s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.example.com"}
   - {at: 2m, fault: crash, bolt: b1}
   - {at: 3m, do: promote, on: b2}
   - {at: 6m, fault: restart, bolt: b2}

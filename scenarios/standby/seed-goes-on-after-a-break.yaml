@@ -14,7 +14,7 @@ bolts:
     b2: {segment: asia}
 steps:
   - {at: 1s, do: found, on: b1}
-  - {at: 2s, do: enrol, on: b1, envoys: 300, hostname: "web{n}.b1.example.com"}
+  - {at: 2s, do: enroll, on: b1, envoys: 300, hostname: "web{n}.b1.example.com"}
   - {at: 40s, do: admit, bolts: b2, by: b1}
   - {at: 55s, fault: partition, groups: [[b1], [b2]], until: 65s}
   - {at: 80s, fault: partition, groups: [[b1], [b2]], until: 90s}

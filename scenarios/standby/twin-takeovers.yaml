@@ -13,7 +13,7 @@ bolts:
 steps:
   - {at: 1s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 10s, do: enrol, on: b1, envoys: 4, beside: b3, hostname: "web{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 4, beside: b3, hostname: "web{n}.b1.example.com"}
   - {at: 39s, fault: agent-crash, envoys: web1.b1.example.com, until: 70s}
   - {at: 40s, do: take-out, on: b1, envoy: web1.b1.example.com}
   - {at: 40100ms, fault: power-cut, bolt: b1, until: 200s}

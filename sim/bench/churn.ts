@@ -109,10 +109,10 @@ function stepsOf({ fleet, hourly, kill }: Sizes, rounds: number): object[] {
     { at: "2s", do: "admit", bolts: ["b2", "b3"], by: "b1" },
     { at: "10s", do: "publish", on: "b1", says: "base" },
     // An ephemeral canary that is scaled in would hold the rollout.
-    { at: "1m", do: "enrol", on: groups, hostname: "web{n}.{name}.example.com" },
+    { at: "1m", do: "enroll", on: groups, hostname: "web{n}.{name}.example.com" },
     ...groups.flatMap((on) => [
       { at: "1m", do: "make-token", on, as: on, hostnames: `{id}.${on}.example.com`, uses: 100_000, ttl: "365d" },
-      { at: "2m", do: "enrol-with", enrollment_token: on, envoys: Math.ceil(fleet / groups.length), hostname: "{id}" },
+      { at: "2m", do: "enroll-with", enrollment_token: on, envoys: Math.ceil(fleet / groups.length), hostname: "{id}" },
       { at: "10m", fault: "machines-scale", enrollment_token: on, ...scaling },
     ]),
   ];

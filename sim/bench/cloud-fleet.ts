@@ -51,7 +51,7 @@ export class CloudFleet {
       { at: "0s", do: "found", on: "b1" },
       { at: "2s", do: "admit", bolts: repeated(bolts - 1, (at) => `b${at + 2}`), by: "b1" },
     ];
-    const permanent = { at: "20s", do: "enrol", on: "b1", envoys: databases, hostname: "p{n}.db.b1.example.com" };
+    const permanent = { at: "20s", do: "enroll", on: "b1", envoys: databases, hostname: "p{n}.db.b1.example.com" };
     const steps = [
       ...(bolts > 1 ? spanner : []),
       { at: "10s", ...this.#version("base 0", []), now: true },

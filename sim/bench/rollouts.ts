@@ -74,7 +74,7 @@ function stepsOf(machines: number, seed: number, harm: object | undefined): obje
     { at: "2s", do: "admit", bolts: bolts.slice(1), by: "b1" },
     { at: "10s", ...policy, says: "base" },
     ...bolts.slice(0, machines).map((on, at) => {
-      return { at: "1m", do: "enrol", on, envoys: Math.ceil((machines - at) / 3), hostname: hostname("{n}", on) };
+      return { at: "1m", do: "enroll", on, envoys: Math.ceil((machines - at) / 3), hostname: hostname("{n}", on) };
     }),
     ...dead.map((envoys) => ({ at: "10m", fault: "agent-crash", envoys })),
     ...some(0.03, dead.length).map((envoys) => {

@@ -16,7 +16,7 @@ export function benchWorlds(report: Report, { hours, runs }: { hours: number; ru
     return medianOf(ratios);
   };
   const enrollments = boltNames(8).map(
-    (name) => `{at: 60s, do: enrol, on: ${name}, envoys: 100, hostname: "web{n}.${name}.example.com"}`,
+    (name) => `{at: 60s, do: enroll, on: ${name}, envoys: 100, hostname: "web{n}.${name}.example.com"}`,
   );
   report("eight_bolts_speedup", speedup(spanner(8, `${hours}h`)), "x");
   report("eight_bolts_800_speedup", speedup(spanner(8, `${hours}h`, enrollments)), "x");
@@ -32,7 +32,7 @@ export function benchFleet(report: Report, { spans }: { spans: number }): void {
   const spanMin = 20;
   // One step enrolls them in turn, so that no bolt gets more requests at once than it accepts.
   const on = boltNames(7).join(", ");
-  const enrollment = `{at: 60s, do: enrol, on: [${on}], envoys: 5000, hostname: "web{n}.{name}.example.com"}`;
+  const enrollment = `{at: 60s, do: enroll, on: [${on}], envoys: 5000, hostname: "web{n}.{name}.example.com"}`;
   const served = "{finally: {that: every envoy served}}";
   const laps: { readonly atUs: number; readonly ms: number }[] = [];
   playThrough(spanner(7, `${firstSpanMin + spans * spanMin}m`, [enrollment], [served]), {
@@ -73,7 +73,7 @@ export function benchSimulatedHerd(report: Report, { agents, speed }: { agents: 
   const groups = 20;
   const enrollments = repeated(Math.min(groups, agents), (at) => {
     const envoys = Math.ceil((agents - at) / groups);
-    return `{at: ${10 + 20 * at}s, do: enrol, on: b1, envoys: ${envoys}, hostname: "web{n}-${at}.b1.example.com"}`;
+    return `{at: ${10 + 20 * at}s, do: enroll, on: b1, envoys: ${envoys}, hostname: "web{n}-${at}.b1.example.com"}`;
   });
   const scenario = scenarioOf(`
 name: bench
@@ -98,7 +98,7 @@ settle: 15m
 /** What each of eight idle bolts with 800 agents receives from the others, by multicast and on streams. */
 function idleBytes(minutes: number): number {
   const settleMin = 20;
-  const enrollment = `{at: 60s, do: enrol, on: [${boltNames(8).join(", ")}], envoys: 100, hostname: "web{n}.{name}.example.com"}`;
+  const enrollment = `{at: 60s, do: enroll, on: [${boltNames(8).join(", ")}], envoys: 100, hostname: "web{n}.{name}.example.com"}`;
   const { world } = playThrough(spanner(8, `${settleMin}m`, [enrollment]), { inBytes: true }).run;
   const received = (): number => world.traffic.bytes("received");
   const before = received();

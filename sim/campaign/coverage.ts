@@ -45,7 +45,7 @@ export function countsOf(kind: string, reached: Coverage): Coverage {
 
 /** A fault of agents strikes nothing before the first agent is started. */
 export function canStrike(fault: object, atUs: number, steps: Scenario["steps"]): boolean {
-  return !("envoys" in fault) || steps.some((step) => "do" in step && step.do === "enrol" && step.at <= atUs);
+  return !("envoys" in fault) || steps.some((step) => "do" in step && step.do === "enroll" && step.at <= atUs);
 }
 
 /** The bolts that a fault strikes, or null when it may affect any. */

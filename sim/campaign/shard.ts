@@ -1,5 +1,6 @@
 /** A shard is one part of a campaign's range of seeds. Its file has the plan and all that it has found so far. */
 import { z } from "zod";
+import { reachedInTodaysWords } from "../scenario/spellings.ts";
 import { required } from "../../src/core/kernel/assert.ts";
 import { allTopics, type Topic } from "../fuzz/topics.ts";
 import { causeSchema } from "./causes.ts";
@@ -35,7 +36,7 @@ export const shardSchema = z.object({
   versions: z.array(z.string()),
   coverage: z.record(z.string(), count),
   /** The number of seeds that reached each thing that reach.ts names. */
-  reached: z.record(z.string(), count),
+  reached: z.record(z.string(), count).transform(reachedInTodaysWords),
   /** The sums that counts.ts names. */
   counts: z.record(z.string(), count),
   causes: z.array(causeSchema),

@@ -10,7 +10,6 @@ import { notWrittenText } from "../host/out-file.ts";
 import { galleryFolder } from "../host/gallery.ts";
 import { refuse } from "../host/failures.ts";
 import { closestWord } from "../../src/core/kernel/text.ts";
-import { spelled } from "../scenario/spellings.ts";
 
 export function addAuthoring(root: Command): void {
   root
@@ -75,8 +74,7 @@ ${wrappedList(others)}
 `);
 }
 
-function explain(names: readonly string[], { all }: { readonly all: boolean }): void {
-  const chosen = names.map((name) => spelled("step", name));
+function explain(chosen: readonly string[], { all }: { readonly all: boolean }): void {
   if (!areKnown(chosen, [...formKinds.steps, ...formKinds.faults], "step or fault", "vigosim faults")) return;
   process.stdout.write(isOverview(chosen, all) ? formsOverview() : formsText(chosen));
 }

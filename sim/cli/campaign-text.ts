@@ -10,7 +10,6 @@ import type { Tier } from "../fuzz/tiers.ts";
 import { junitText } from "./junit.ts";
 import { linesOf, modeFlags, spanText, type RunReport } from "../report/verdict-text.ts";
 import { explainHint } from "../report/caveats.ts";
-import { spelled } from "../scenario/spellings.ts";
 import { limitations as declared } from "../invariants/limitations/all.ts";
 
 const unfinishedMax = 10;
@@ -153,14 +152,8 @@ export function coverageText(summary: Summary): string {
     ...faultKinds.map((kind) => row(kind, (phase) => String(coverage[cellOf(kind, phase)] ?? "-"))),
     `${met} of ${faultKinds.length * phases.length} pairs of fault and phase were met`,
     ...pairLines(summary),
-    ...listed(
-      "steps never taken",
-      never.steps.map((word) => spelled("step", word)),
-    ),
-    ...listed(
-      "requests always refused",
-      never.successes.map((word) => spelled("request", word)),
-    ),
+    ...listed("steps never taken", never.steps),
+    ...listed("requests always refused", never.successes),
     ...listed("faults never injected", never.faults),
     ...listed("coverage points never reached", never.marks),
   ]);

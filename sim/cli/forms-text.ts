@@ -3,7 +3,6 @@ import { z } from "zod";
 import { faultForms, isEverydayFault, type Fault } from "../scenario/fault-forms.ts";
 import { dryRun } from "../scenario/steps/step.ts";
 import { stepForms, subjectOfStep } from "../scenario/steps.ts";
-import { spelled, spelledSchema } from "../scenario/spellings.ts";
 import { isLinkFault } from "../scenario/link-faults.ts";
 import { append } from "../../src/core/kernel/collections.ts";
 
@@ -29,15 +28,13 @@ export interface FieldText {
 /** Steps, then faults, in the order in which they are written down. */
 export function formTexts(): { readonly steps: readonly FormText[]; readonly faults: readonly FormText[] } {
   return {
-    steps: stepForms.map((form) =>
-      formText(spelled("step", form.shape.do.value), subjectOfStep(form.shape.do.value), form),
-    ),
+    steps: stepForms.map((form) => formText(form.shape.do.value, subjectOfStep(form.shape.do.value), form)),
     faults: faultForms.map((form) => formText(form.shape.fault.value, subjectOfFault(form.shape.fault.value), form)),
   };
 }
 
 export const formKinds = {
-  steps: stepForms.map(({ shape }): string => spelled("step", shape.do.value)),
+  steps: stepForms.map(({ shape }): string => shape.do.value),
   faults: faultForms.map(({ shape }): string => shape.fault.value),
 };
 
@@ -129,7 +126,7 @@ interface JsonSchema {
 const shared: ReadonlySet<string> = new Set(["at", "id", "dry_run", "do", "fault"]);
 
 function formText(kind: string, subject: string, form: z.ZodType): FormText {
-  const schema: JsonSchema = spelledSchema(z.toJSONSchema(form, { io: "input" }));
+  const schema = z.toJSONSchema(form, { io: "input" }) as JsonSchema;
   const required = new Set(schema.required);
   const fields = Object.entries(schema.properties ?? {})
     .filter(([name]) => !shared.has(name))

@@ -176,7 +176,7 @@ function casesFor({ spanner }: Stage, { harm, regions, cut, envoys, after }: Reh
 }
 
 function notesOn({ spanner, plan, base }: Stage): string[] {
-  const hasNames = spanner.steps.some((step) => "do" in step && step.do === "enrol-hosts");
+  const hasNames = spanner.steps.some((step) => "do" in step && step.do === "enroll-hosts");
   return [
     plan === null ? `The folder has no ${planPath}, so this is the plan of config publish --staged.` : [],
     base === undefined ? "Without --base every crate counts as changed." : [],

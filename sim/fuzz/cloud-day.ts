@@ -32,7 +32,7 @@ export function cloudDay(about: CloudTopic, seed: number, beginMs: number): Retu
   const lifetimeS = random.pick([Infinity, 100, 200, 400, 1_000]);
   // Permanent machines have a role of their own, or share that of a group.
   const hostname = `${random.pick(["db", "db", "web"])}{n}.{name}.example.com`;
-  const permanent = at(10_000, { do: "enrol", on: bolts, envoys: random.between(1, 2), hostname });
+  const permanent = at(10_000, { do: "enroll", on: bolts, envoys: random.between(1, 2), hostname });
   const firstBootFails = { does: "fails", first_boot: true, resource: "cron backup", contains: "backup" } as const;
   const failsOver = bolts.length > 1 && random.percent(40);
   const baseFails = random.percent(chance.oldBootFailure);

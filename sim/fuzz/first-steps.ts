@@ -29,7 +29,7 @@ export function enrollments({ actors, random, world }: GeneratorContext): EventG
     const envoys = world.isLarge ? world.envoysEach : random.between(1, world.envoysEach);
     const hostname = `${isAtStandby ? "db" : "web"}{n}.${on}.example.com`;
     for (let number = 1; number <= envoys; number++) actors.envoys.set(hostname.replace("{n}", String(number)), on);
-    const event = { do: "enrol", on, envoys, hostname, ...(isAtStandby && { beside }) } as const;
+    const event = { do: "enroll", on, envoys, hostname, ...(isAtStandby && { beside }) } as const;
     return [{ atMs: 30_000 + 1_000 * at, event }];
   });
 }
@@ -79,7 +79,7 @@ export function pastOfGrowth(groups: readonly EventGroup[], context: GeneratorCo
     [
       at(-15_000, { do: "make-token", on, as: "ended", hostnames: "grown*", uses: 2, ttl: "30d" }),
       at(8_000, { do: "renew-token", on, enrollment_token: "ended", as: "renewed" }),
-      at(9_000, { do: "enrol-with", enrollment_token: "renewed", hostname: "grown.b1.example.com" }),
+      at(9_000, { do: "enroll-with", enrollment_token: "renewed", hostname: "grown.b1.example.com" }),
     ],
   ].filter(({ length }) => length > 0);
 }

@@ -24,7 +24,7 @@ const newEnvoys: EventGenerator = ({ actors, random, nowMs }) => {
   const envoys = random.between(1, 3);
   const hostname = `at${nowMs}-{n}.${owner}.example.com`;
   for (let number = 1; number <= envoys; number++) actors.envoys.set(hostname.replace("{n}", String(number)), owner);
-  return [{ atMs: nowMs, event: { do: "enrol", on: random.pick(actors.members()).name, envoys, hostname } }];
+  return [{ atMs: nowMs, event: { do: "enroll", on: random.pick(actors.members()).name, envoys, hostname } }];
 };
 
 /** A hand-over of one envoy; often one of its two bolts crashes meanwhile. */
@@ -167,7 +167,7 @@ const slowMoves: EventGenerator = (context) => {
     ...(random.percent(40) ? [at(halfwayMs, { do: "rebalance-order", on, order: "stop" })] : []),
   ];
   return [
-    at(0, { do: "enrol", on: bolt, envoys: 4, hostname }),
+    at(0, { do: "enroll", on: bolt, envoys: 4, hostname }),
     ...random.pick([drained, rebalanced]),
     ...(random.percent(50) ? [restart] : []),
   ];
@@ -187,7 +187,7 @@ const targetAway: EventGenerator = ({ actors, random, nowMs }) => {
     { fault: "partition", groups: [[bolt], [to]], until },
   ]);
   return [
-    { atMs: nowMs, event: { do: "enrol", on: bolt, envoys: 3, hostname: `at${nowMs}-{n}.${bolt}.example.com` } },
+    { atMs: nowMs, event: { do: "enroll", on: bolt, envoys: 3, hostname: `at${nowMs}-{n}.${bolt}.example.com` } },
     ...(isLeftWaiting ? [{ atMs: nowMs + 2_900, event: off }] : []),
     { atMs: nowMs + 3_000, event: { do: "drain", on: bolt, bolt, to, rate: isLeftWaiting ? 50 : 1 } },
     { atMs: nowMs + random.between(3_100, 5_000), event: away },

@@ -46,7 +46,7 @@ const restored: EventGenerator = (context) => {
     { atMs: keptMs, event: { fault: "keep-image", bolt, as: image } },
     ...sometimes({ atMs: keptMs + 1, event: { do: "publish", on: bolt, says: `after ${image}` } }),
     ...sometimes(
-      { atMs: keptMs + 1, event: { do: "enrol", on: bolt, hostname } },
+      { atMs: keptMs + 1, event: { do: "enroll", on: bolt, hostname } },
       { atMs: nowMs, event: { fault: "agent-crash", envoys: hostname, until } },
     ),
     ...sometimes({ atMs: nowMs, event: { fault: "isolate", bolts: bolt, until } }),

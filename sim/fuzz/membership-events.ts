@@ -225,7 +225,7 @@ const restoredInCalm: EventGenerator = ({ actors, random, nowMs, world }): Event
   const offMs = nowMs + 5_000 + world.tier1Ms;
   return [
     { atMs: nowMs, event: { fault: "keep-image", bolt, as: image } },
-    { atMs: nowMs + 1_000, event: { do: "enrol", on: bolt, envoys: 2, hostname: `calm{n}.${bolt}.example.com` } },
+    { atMs: nowMs + 1_000, event: { do: "enroll", on: bolt, envoys: 2, hostname: `calm{n}.${bolt}.example.com` } },
     { atMs: offMs, event: { fault: "agent-crash", envoys: `calm1.${bolt}.example.com` } },
     { atMs: offMs + 2 * world.tier1Ms, event: { fault: "old-image", bolt, image, notice: random.percent(70) } },
     { atMs: offMs + 2 * world.tier1Ms + world.staleMs, event: { do: "list-envoys", on: actors.anchor.name } },

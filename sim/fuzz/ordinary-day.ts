@@ -32,7 +32,7 @@ export function ordinaryDay(seed: number, beginMs: number) {
   const each = Math.ceil((random.percent(85) ? random.between(12, 14) : 5) / servers);
   const day = { random, bolts, each, roles, beginMs, endMs: beginMs + rolloutMs * random.pick([1, 1, 2]) };
   const fleet = roles.map((role) =>
-    at(10_000, { do: "enrol", on: bolts, envoys: each, hostname: `${role}{n}.{name}.example.com` }),
+    at(10_000, { do: "enroll", on: bolts, envoys: each, hostname: `${role}{n}.{name}.example.com` }),
   );
   const base = at(8_000, { ...version(day, 0, roles), on: "b1" });
   // A stream of newcomers has to outlast the other noise, which would excuse a slow wave.

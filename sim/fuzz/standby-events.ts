@@ -30,7 +30,7 @@ function write({ actors, random, nowMs }: GeneratorContext): EventInput {
   return random.pick<EventInput>([
     { do: "take-out", on: primary, envoy },
     { do: "publish", on: primary, says: `at ${momentText(nowMs)}` },
-    { do: "enrol", on: primary, hostname: `at${nowMs}.b1.example.com` },
+    { do: "enroll", on: primary, hostname: `at${nowMs}.b1.example.com` },
     { do: "reassign", on: primary, envoy, from: primary, to: random.pick(actors.servers.slice(1)).name },
     { do: "pin", on: primary, hostname: envoy, to: random.pick(actors.servers).name },
   ]);
@@ -57,7 +57,7 @@ function reserve(bolt: string, context: GeneratorContext, leastMs: number, mostM
 function spentBefore(failsMs: number, askedMs: number): TimedEvent[] {
   const token = `spent-${failsMs}`;
   const use = (name: string, via: string): EventInput => {
-    return { do: "enrol-with", enrollment_token: token, hostname: `${token}-${name}.b1.example.com`, via };
+    return { do: "enroll-with", enrollment_token: token, hostname: `${token}-${name}.b1.example.com`, via };
   };
   return [
     { atMs: failsMs - 40_000, event: { do: "make-token", on: primary, as: token, hostnames: `${token}-*` } },
@@ -93,7 +93,7 @@ const failover: EventGenerator = (context) => {
         ...(random.percent(30) && { bolt: primary }),
       },
     },
-    ...sometimes(60, promotedMs + random.between(0, 6_000), { do: "enrol", on: standby, hostname }),
+    ...sometimes(60, promotedMs + random.between(0, 6_000), { do: "enroll", on: standby, hostname }),
     ...sometimes(40, promotedMs + random.between(0, 6_000), { do: "publish", on: standby, says: `fix at ${nowMs}` }),
     ...sometimes(25, promotedMs + random.between(0, 6_000), { do: "take-out", on: standby, envoy: known() }),
     ...sometimes(20, promotedMs + random.between(500, 8_000), { fault: "restart", bolt: standby }),
@@ -133,7 +133,7 @@ const failoverBehind: EventGenerator = (context) => {
     { atMs: promotedMs, event: { do: "promote", on: standby } },
     { atMs: returnMs, event: { do: "return", on: random.pick([primary, standby]), bolt: primary } },
     { atMs: returnMs + 2_000, event: { do: "rebalance", on: standby } },
-    { atMs: returnMs + 20_000, event: { do: "enrol-with", enrollment_token: token, hostname, via: standby } },
+    { atMs: returnMs + 20_000, event: { do: "enroll-with", enrollment_token: token, hostname, via: standby } },
   ];
   const fix = afterwards({ do: "publish", on: standby, says: `fix after ${momentText(promotedMs)}` });
   return random.percent(75) ? [...events, fix] : events;
@@ -148,9 +148,9 @@ const namedTwice: EventGenerator = (context) => {
   const removal = { do: "take-out", on: random.pick([primary, standby]), envoy: hostname, by_key: true } as const;
   return [
     { atMs: nowMs, event: { fault: "partition", groups: [[primary], [standby]], until: momentText(endMs) } },
-    { atMs: nowMs + 100, event: { do: "enrol", on: primary, hostname } },
+    { atMs: nowMs + 100, event: { do: "enroll", on: primary, hostname } },
     { atMs: nowMs + 8_000, event: { do: "promote", on: standby } },
-    { atMs: nowMs + 9_000, event: { do: "enrol", on: standby, hostname } },
+    { atMs: nowMs + 9_000, event: { do: "enroll", on: standby, hostname } },
     { atMs: Math.min(endMs + 45_000, faultsEndMs + repairMs), event: removal },
     { atMs: faultsEndMs + repairMs, event: { do: "return", on: primary, bolt: primary } },
   ];
@@ -166,7 +166,7 @@ const longFailover: EventGenerator = ({ actors, world, nowMs, faultsEndMs }) => 
   const until = momentText(backMs);
   const away = { atMs: nowMs + 7_500, event: { fault: "crash", bolt: standby, until } } as const;
   return [
-    { atMs: nowMs, event: { do: "enrol", on: primary, hostname: `at${nowMs}.b1.example.com` } },
+    { atMs: nowMs, event: { do: "enroll", on: primary, hostname: `at${nowMs}.b1.example.com` } },
     { atMs: nowMs + 2_000, event: { fault: "crash", bolt: primary, until } },
     { atMs: nowMs + 7_000, event: { do: "promote", on: standby } },
     ...(actors.members().length < 3 ? [] : [away]),
@@ -184,7 +184,7 @@ const removalInCopy: EventGenerator = ({ actors, world, nowMs, faultsEndMs }) =>
   const others = actors.members().filter(({ name }) => name !== standby);
   const dies = (bolt: string): EventInput => ({ fault: "crash", bolt, until: momentText(backMs) });
   return [
-    { atMs: nowMs, event: { do: "enrol", on: primary, hostname: envoy } },
+    { atMs: nowMs, event: { do: "enroll", on: primary, hostname: envoy } },
     { atMs: nowMs + 2_000, event: { fault: "agent-crash", envoys: envoy, until: momentText(nowMs + 12_000) } },
     { atMs: nowMs + 2_000, event: { fault: "keep-image", bolt: standby, as: image } },
     { atMs: nowMs + 3_000, event: { do: "take-out", on: primary, envoy } },

@@ -44,6 +44,6 @@ export function remainsOf(group: EventGroup): EventGroup {
   const clones = group.flatMap(({ event }) => ("fault" in event && "as" in event ? event.as : []));
   const namesClone = (event: EventInput): boolean => clones.some((name) => Object.values(event).flat().includes(name));
   return group.filter(
-    ({ event }) => "do" in event && /^(?:make-token|enrol|rename|publish)/u.test(event.do) && !namesClone(event),
+    ({ event }) => "do" in event && /^(?:make-token|enroll|rename|publish)/u.test(event.do) && !namesClone(event),
   );
 }

@@ -7,6 +7,7 @@ import { invariant } from "../../src/core/kernel/assert.ts";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import { span } from "../scenario/fields.ts";
 import { successOf } from "../scenario/steps.ts";
+import { libraryAnswer } from "../scenario/spellings.ts";
 import { Course } from "./course.ts";
 import type { Scenario } from "./gen/schemas.ts";
 import { anyFunction, argument, synchronous, wrongCall } from "./misuse.ts";
@@ -100,7 +101,7 @@ function simulationOf(stepper: Stepper): Simulation {
       if ("fault" in given) throw wrongCall("A fault is no order.", "pass it to inject");
       const added = course.add(given, undefined);
       invariant("do" in added, "what is no fault is a step");
-      const answer = (): string | null => course.playing.run.answers.get(added.id ?? "") ?? null;
+      const answer = (): string | null => libraryAnswer(course.playing.run.answers.get(added.id ?? ""));
       // A step may ask several times, and its last answer counts.
       const isDone = (): boolean =>
         course.playing.run.pending().length === 0 && (answer() !== null || successOf(added) === "");

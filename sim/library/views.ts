@@ -25,6 +25,7 @@ import { checksOf } from "../world/doctor.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
+import { libraryAnswer } from "../scenario/spellings.ts";
 import type { Course } from "./course.ts";
 import { argument, simError, wrongCall } from "./misuse.ts";
 import { scriptOf } from "./script.ts";
@@ -197,7 +198,7 @@ function ordersOf({ script: { content, scenario }, playing: { run }, nowUs }: Co
     const step = content.steps[at];
     if (step === undefined || !("do" in step && "do" in played) || played.at > nowUs || !begun.has(played.id))
       return [];
-    return [{ atMs: played.at / 1_000, step, answer: run.answers.get(played.id ?? "") ?? null }];
+    return [{ atMs: played.at / 1_000, step, answer: libraryAnswer(run.answers.get(played.id ?? "")) }];
   });
   return orders.sort((a, b) => a.atMs - b.atMs);
 }

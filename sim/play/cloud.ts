@@ -140,7 +140,7 @@ class Group {
       this.#booting -= envoys;
       if (!this.#isTended() || keptToken(simOperator(run), enrollment_token) === undefined) return;
       strike(envoys);
-      cause({ at, do: "enrol-with", enrollment_token, envoys, hostname: idPlaceholder, reinstalled: false });
+      cause({ at, do: "enroll-with", enrollment_token, envoys, hostname: idPlaceholder, reinstalled: false });
     });
   }
 }

@@ -1,5 +1,4 @@
 /** The log of a run for people: steps, faults, answers and notes of bolts, each with its event. */
-import { spelledOutcome } from "../scenario/spellings.ts";
 
 /** One line of the log. Texts may contain data from the network. */
 export interface LogEntry {
@@ -18,9 +17,7 @@ export class EventLog {
   readonly #entries: LogEntry[] = [];
 
   add(entry: LogEntry): void {
-    if (this.#entries.length >= entriesMax) return;
-    const isOutcome = entry.type === "answer" || entry.type === "refusal";
-    this.#entries.push(isOutcome ? { ...entry, text: spelledOutcome(entry.text) } : entry);
+    if (this.#entries.length < entriesMax) this.#entries.push(entry);
   }
 
   /** In chronological order. */

@@ -108,7 +108,7 @@ function arrive({ run, strike, cause }: Stage, fault: FaultOf<"machines-arrive">
     while (run.envoys.has(hostnameOf(number)));
     strike();
     const at = micros(run.world.loop.nowUs);
-    cause({ at, do: "enrol", on: [on], envoys: 1, hostname: hostnameOf(number), apart: micros(0) });
+    cause({ at, do: "enroll", on: [on], envoys: 1, hostname: hostnameOf(number), apart: micros(0) });
   });
 }
 
@@ -123,7 +123,7 @@ function scale({ run, strike, cause }: Stage, fault: FaultOf<"machines-scale">):
     const at = micros(run.world.loop.nowUs);
     strike();
     if (envoys !== undefined) cause({ at, fault: word % 1_000_000 < killed ? "agent-crash" : "agent-leave", envoys });
-    cause({ at, do: "enrol-with", enrollment_token, envoys: 1, hostname: idPlaceholder, reinstalled: false });
+    cause({ at, do: "enroll-with", enrollment_token, envoys: 1, hostname: idPlaceholder, reinstalled: false });
   });
 }
 

@@ -19,7 +19,6 @@ import type { SimEnvoy } from "../world/envoy.ts";
 import { wordOf } from "../world/order-words.ts";
 import { secondsText } from "./history.ts";
 import { namerOf } from "../world/names.ts";
-import { spelled } from "../scenario/spellings.ts";
 
 export interface MachineEntry {
   readonly atUs: number;
@@ -224,7 +223,7 @@ function answerEntry(sent: SentRequest, key: EnvoyId, names: readonly string[]):
     "envoy" in answer ? answer.envoy === key : "envoy" in request && names.includes(String(request.envoy));
   if (!isMeant) return null;
   const missing = answer.type === "taken-out" && answer.missing.length > 0 ? answer.missing.join(", ") : null;
-  const text = `answers ${spelled("request", wordOf(request.type))}: ${spelled("answer", codeOf(answer))}${missing === null ? "" : `; not asked: ${missing}`}`;
+  const text = `answers ${wordOf(request.type)}: ${codeOf(answer)}${missing === null ? "" : `; not asked: ${missing}`}`;
   return { atUs: answeredUs, type: answer.type === "refused" ? "refusal" : "answer", bolt: to.name, text };
 }
 

@@ -16,7 +16,6 @@ import { secondsText, type StepLabel } from "./history.ts";
 import type { MachineHistory } from "./machine-log.ts";
 import { TraceIndex, isMessage } from "./trace-index.ts";
 import { namerOf } from "../world/names.ts";
-import { spelled } from "../scenario/spellings.ts";
 
 /** A message between two lanes; `fromUs` is when it was sent. */
 export interface Message {
@@ -133,7 +132,7 @@ export function stepLabelOf(step: Step, run: ScenarioRun): StepLabel {
   const fields: Readonly<Record<string, unknown>> = step;
   const names = [fields["on"] ?? fields["by"] ?? fields["bolt"] ?? fields["bolts"]].flat();
   const bolts = names.flatMap((name) => (typeof name === "string" ? (run.find(name)?.index ?? []) : []));
-  return { atUs: step.at, label: spelled("step", step.do), text: sanitizeForTerminal(eventText(step), 300), bolts };
+  return { atUs: step.at, label: step.do, text: sanitizeForTerminal(eventText(step), 300), bolts };
 }
 
 /** The log up to a moment, with the starts and ends of processes. A repeated note appears once, with its count. */

@@ -6,7 +6,6 @@ import { expectedBy, oracleNames, violationText } from "../invariants/violation.
 import type { Convergence } from "../play/convergence.ts";
 import type { Figures } from "../figures/figures.ts";
 import { countText } from "../../src/adapters/wording/amount-text.ts";
-import { spelledOutcome } from "../scenario/spellings.ts";
 import { comparisonLines, type ComparedFigure } from "../figures/comparison.ts";
 import { figureLines } from "../figures/text.ts";
 import { caveatGist, caveatLines, limitationSummary, type Caveats } from "./caveats.ts";
@@ -209,7 +208,7 @@ export function findingLines(run: RunReport): string[] {
   });
   const refusals = run.refusals.map(({ at_ms, bolt, text }) => {
     const when = bolt === "" ? `until ${spanText(at_ms)}` : `at ${spanText(at_ms)} on ${bolt}`;
-    return `      refused ${when}: ${spelledOutcome(text)}`;
+    return `      refused ${when}: ${text}`;
   });
   if (run.refusals_total > refusals.length) refusals.push(`      and ${run.refusals_total - refusals.length} more`);
   const caveats = caveatLines(run).map((line) => `      ${line}`);

@@ -68,7 +68,7 @@ function warnOfEmptyReplays({ steps }: Scenario, warn: Complain): void {
 }
 
 export function agentsStartedBy(step: ScenarioEvent): number {
-  if ("do" in step && step.do === "enrol-hosts") return step.hostnames.length;
+  if ("do" in step && step.do === "enroll-hosts") return step.hostnames.length;
   if ("fault" in step && (step.fault === "machines-arrive" || step.fault === "machines-scale")) return mostEvents(step);
   if ("fault" in step && step.fault === "cloud-resize") return step.size;
   if ("fault" in step && step.fault === "cloud-group") {

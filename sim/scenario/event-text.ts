@@ -6,11 +6,10 @@ import { harmText } from "./harm.ts";
 import { planText } from "./staging.ts";
 import { rateText } from "./rates.ts";
 import { fileSetText } from "./sized-files.ts";
-import { spelled } from "./spellings.ts";
 
 /** `partition, groups b1, b3 | b2, until 1m30s`. */
 export function eventText(event: ScenarioEvent): string {
-  const kind = "do" in event ? spelled("step", event.do) : event.fault;
+  const kind = "do" in event ? event.do : event.fault;
   const texts: Readonly<Record<string, string>> = {
     ...("plan" in event && event.plan && { plan: planText(event.plan) }),
     ...("do" in event &&
@@ -22,9 +21,7 @@ export function eventText(event: ScenarioEvent): string {
   const fields = Object.entries(event as Readonly<Record<string, unknown>>)
     .filter(([field, value]) => !omittedFields.has(field) && value !== undefined && value !== false)
     .sort(([a], [b]) => Number(a === "until") - Number(b === "until"))
-    .map(([field, value]) =>
-      value === true ? field : `${spelled("field", field)} ${texts[field] ?? valueText(field, value)}`,
-    );
+    .map(([field, value]) => (value === true ? field : `${field} ${texts[field] ?? valueText(field, value)}`));
   return [kind, ...fields].join(", ");
 }
 

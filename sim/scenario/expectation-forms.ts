@@ -139,7 +139,7 @@ export const stateForms = [
   z.strictObject({ on, counted: z.number().int().min(0).describe("How many envoys count against its license.") }),
   z.strictObject({
     on,
-    licence: z.enum(["within", "warning", "grace", "blocked"]).describe("The stage of its license."),
+    license: z.enum(["within", "warning", "grace", "blocked"]).describe("The stage of its license."),
   }),
   z.strictObject({ on, gives: z.string().describe("The stacks or says of the policy that its agents get, or none.") }),
   z.strictObject({

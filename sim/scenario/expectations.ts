@@ -10,7 +10,6 @@ import type { Expectation, State, StateExpectation } from "./expectation-forms.t
 import type { ObservedRun } from "./observed.ts";
 import { holds } from "./state-check.ts";
 import { actualText, valueText } from "./state-text.ts";
-import { spelled } from "./spellings.ts";
 import { figureTable } from "../figures/table.ts";
 
 interface TrackedExpectation {
@@ -192,12 +191,11 @@ function periodText(expectation: Expectation): string {
 
 function textOf(expectation: Expectation): string {
   return Object.entries(stateOf(expectation))
-    .map(([field, value]) => `${spelled("field", field).replace("_", " ")} ${fieldText(field, value)}`)
+    .map(([field, value]) => `${field.replace("_", " ")} ${fieldText(field, value)}`)
     .join(", ");
 }
 
 function fieldText(field: string, value: unknown): string {
-  if (field === "is" && Array.isArray(value)) return valueText(value.map((word) => spelled("answer", String(word))));
   if (field === "since") return `${Number(value) / 1e6}s`;
   return ["contains", "content", "fields"].includes(field) ? JSON.stringify(value) : valueText(value);
 }

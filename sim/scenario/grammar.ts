@@ -13,7 +13,6 @@ import { network } from "./network-forms.ts";
 import type { Folders } from "./publish.ts";
 import { stepSchema } from "./steps.ts";
 import { name, names, signedSpan, span, syncMode } from "./fields.ts";
-import { schemaWithBothSpellings } from "./spellings.ts";
 import { keepLimits } from "../../src/core/protocol/kept-versions.ts";
 import { schemaWithBoltLists } from "./bolt-lists.ts";
 
@@ -157,7 +156,7 @@ export type Scenario = z.infer<typeof scenarioSchema> & { readonly folders?: Fol
 /** For editors: `docs/schemas/scenario.schema.json` is written from it. */
 export function scenarioJsonSchema(): object {
   return {
-    ...schemaWithBoltLists(schemaWithBothSpellings(z.toJSONSchema(scenarioSchema, { io: "input" }))),
+    ...schemaWithBoltLists(z.toJSONSchema(scenarioSchema, { io: "input" })),
     title: "A scenario of Vigo Spanner",
   };
 }

@@ -31,10 +31,11 @@ export class Hostnames {
   constructor({ steps }: Scenario) {
     for (const step of steps) {
       if (!("do" in step)) continue;
-      if (step.do === "enrol-hosts") for (const hostname of step.hostnames) this.#add(hostname, 1);
+      if (step.do === "enroll-hosts") for (const hostname of step.hostnames) this.#add(hostname, 1);
       if (step.do === "make-token" && isEphemeralPattern(step.hostnames)) this.#add(step.hostnames, 1);
-      if (step.do === "enrol-with" && step.hostname !== idPlaceholder) this.#add(step.hostname, step.envoys);
-      if (step.do === "enrol") for (const on of step.on) this.#add(step.hostname.replaceAll("{name}", on), step.envoys);
+      if (step.do === "enroll-with" && step.hostname !== idPlaceholder) this.#add(step.hostname, step.envoys);
+      if (step.do === "enroll")
+        for (const on of step.on) this.#add(step.hostname.replaceAll("{name}", on), step.envoys);
     }
     const enrolled = this.#series.reduce((most, { count }) => Math.max(most, count), 0);
     for (const step of steps) {

@@ -3,6 +3,7 @@
  * once, each with line and column.
  */
 import { parsePattern } from "../../src/core/pattern/glob.ts";
+import { validateValue } from "../../src/adapters/yaml/complaints.ts";
 import { createProblem, type Complaint, type Path, type Problem } from "../../src/adapters/yaml/problem.ts";
 import { readYaml, readYamlAndPlain, type YamlFile, type YamlOptions } from "../../src/adapters/yaml/read-yaml.ts";
 import { complaintLimit } from "../../src/adapters/yaml/yaml-source.ts";
@@ -25,7 +26,7 @@ import { checkWords, isCode } from "./state-words.ts";
 import { unknown } from "./unknown-name.ts";
 import { checkReleases } from "./releases.ts";
 import { withSynonym } from "./synonyms.ts";
-import { spelled, validateSpelled } from "./spellings.ts";
+import { inTodaysWords } from "./spellings.ts";
 import { withOneBoltEach } from "./bolt-lists.ts";
 
 export type LoadedScenario =
@@ -59,12 +60,12 @@ export function loadScenario(text: string, file: string, check?: ScenarioCheck):
 }
 
 /** Validates one content. `asWritten` then leads from a path in the scenario to its place in that content. */
-function validator(): { readonly validate: typeof validateSpelled; readonly asWritten: (path: Path) => Path } {
+function validator(): { readonly validate: typeof validateValue; readonly asWritten: (path: Path) => Path } {
   let expanded = withOneBoltEach(undefined);
   return {
     validate(schema, content) {
-      expanded = withOneBoltEach(content);
-      const judged = validateSpelled(schema, expanded.content);
+      expanded = withOneBoltEach(inTodaysWords(content));
+      const judged = validateValue(schema, expanded.content);
       if (judged.ok) return judged;
       const complaints = judged.complaints.map((one) => ({ ...one, path: expanded.asWritten(one.path) }));
       return { ok: false, complaints: [...new Map(complaints.map((one) => [JSON.stringify(one), one])).values()] };
@@ -75,7 +76,7 @@ function validator(): { readonly validate: typeof validateSpelled; readonly asWr
 
 /** The text of a valid scenario as plain data, which `loadScenarioContent` takes. */
 export function scenarioContent(text: string): object {
-  return readYamlAndPlain(text, readingOf("")).plain as object;
+  return inTodaysWords(readYamlAndPlain(text, readingOf("")).plain) as object;
 }
 
 function readingOf(file: string): YamlOptions<Scenario> {
@@ -283,7 +284,7 @@ function choiceIn(state: State, bolts: readonly string[], policies: readonly str
     field: "is",
     kind: "answer",
     given: canCome ? [] : state.is,
-    known: answers.map((word) => spelled("answer", word)),
+    known: answers,
   };
 }
 

@@ -48,7 +48,7 @@ function holdsOn(run: ObservedRun, bolt: ObservedBolt, state: On): boolean {
   if ("counts" in state) return countersMatch(bolt, state.counts);
   if ("serves" in state) return bolt.serves() === state.serves;
   if ("counted" in state) return status.licence.counted === state.counted;
-  if ("licence" in state) return status.licence.stage === state.licence;
+  if ("license" in state) return status.licence.stage === state.license;
   if ("gives" in state) return bolt.policyText() === sharedName(state.gives, run.folders);
   if ("rollout" in state) {
     const { state: word = "none", wave } = bolt.rollout() ?? {};

@@ -6,7 +6,6 @@ import { actualLoadText, isLoadState } from "./load-forms.ts";
 import { isMachineState } from "./machine-state-forms.ts";
 import type { ObservedBolt, ObservedRun } from "./observed.ts";
 import { admittedBy, holds, isStale, memberStatuses, objections, resultOf, servedBy, wholeOf } from "./state-check.ts";
-import { spelled } from "./spellings.ts";
 
 /** Adds to a failure what its machines have, the load, or that its bolt is off, on which no state holds. */
 function reasonText(run: ObservedRun, state: State): string {
@@ -24,7 +23,7 @@ export function actualText(run: ObservedRun, state: State): string {
     const keys = admittedBy(run, state.token);
     return `; it admitted ${fewOf(run.bolts().flatMap(({ id, name }) => (keys.has(id) ? name : []))) || "nobody"}`;
   }
-  if ("answer" in state) return `; it was ${spelled("answer", run.answer(state.answer) ?? "never given")}`;
+  if ("answer" in state) return `; it was ${run.answer(state.answer) ?? "never given"}`;
   if ("envoy" in state && "served_by" in state) return `; it was ${servedBy(run, state.envoy)}`;
   if ("envoy" in state && "refused" in state) return `; it was ${run.refusalOf(state.envoy) ?? "taken"}`;
   if ("busiest_second" in state) return `; it was ${run.bolt(state.on).busiestSecond(state.since)}`;
@@ -55,7 +54,7 @@ function actualOn(run: ObservedRun, state: Extract<State, { on: string }>): stri
   if ("machines_ahead" in state) return bolt.status()?.ahead?.machines ?? 0;
   if ("serves" in state) return bolt.serves() ?? undefined;
   if ("counted" in state) return bolt.status()?.licence.counted;
-  if ("licence" in state) return bolt.status()?.licence.stage;
+  if ("license" in state) return bolt.status()?.licence.stage;
   if ("owner_of" in state) return bolt.ownerOf(state.owner_of) ?? "nobody";
   if ("holds_of" in state) return bolt.holdsOf(run.bolt(state.holds_of).id);
   if ("rows_of" in state) return bolt.rowsOf(run.bolt(state.rows_of).id);

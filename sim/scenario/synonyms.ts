@@ -5,7 +5,6 @@
 import type { Problem } from "../../src/adapters/yaml/problem.ts";
 import { faultSchema } from "./fault-forms.ts";
 import { stepSchema } from "./steps.ts";
-import { olderWord, spelled } from "./spellings.ts";
 
 const faults: Readonly<Record<string, string>> = {
   netsplit: "partition",
@@ -73,6 +72,6 @@ function underOtherKey({ path, value = "" }: Problem): string | undefined {
   if (!/\.(?:do|fault)$/u.test(path)) return undefined;
   const [key, schema] = path.endsWith(".do") ? ["fault", faultSchema] : ["do", stepSchema];
   const word = value.slice(1, -1);
-  const issues = schema.safeParse({ [key]: olderWord("step", word) }).error?.issues ?? [];
-  return issues.some((issue) => issue.path[0] === key) ? undefined : `${key}: ${spelled("step", word)}`;
+  const issues = schema.safeParse({ [key]: word }).error?.issues ?? [];
+  return issues.some((issue) => issue.path[0] === key) ? undefined : `${key}: ${word}`;
 }

@@ -804,7 +804,7 @@ export class SimEnvoy implements AgentPorts {
     let target: SimProcess | undefined;
     for (const address of endpoint.addresses) if (target?.isUp() !== true) target = this.#context.byAddress(address);
     if (target === undefined || !target.isUp()) return this.#unreachable(open);
-    if (endpoint.tlsPin !== target.config.tlsPin && endpoint.bolt !== target.id) {
+    if (endpoint.bolt !== target.id) {
       return this.#later(1_000, () => this.#answer(open, { ok: false, why: "wrong-identity" }));
     }
     const delayUs = this.#delayUs(this.site, target.index);

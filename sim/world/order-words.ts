@@ -1,7 +1,6 @@
 /**
  * The words by which scenarios, reports and traces name the requests of operators and their answers. A word is the name
- * of the type, except for the types listed here, which keep an older name. The length of an answer's word goes into the
- * fingerprint of a run, so another word would change the fingerprints.
+ * of the type, except for the types listed here. The length of an answer's word goes into the fingerprint of a run.
  */
 import type { Actor, Role } from "../../src/core/protocol/access.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
@@ -9,18 +8,14 @@ import type { JournalOrder } from "../../src/core/protocol/journal.ts";
 import { orderInput } from "../../src/core/protocol/relayed-orders.ts";
 import { orderIn } from "./orders.ts";
 
-const formerNames: { readonly [Type in AdminRequest["type"] | AdminAnswer["type"]]?: string } = {
+const otherWords: { readonly [Type in AdminRequest["type"] | AdminAnswer["type"]]?: string } = {
   "restore-accepted": "loss-accepted",
-  "token-create": "voucher",
-  "token-created": "voucher",
-  "token-list": "vouchers",
-  "token-revoke": "voucher-revoke",
-  "token-revoked": "voucher-revoked",
+  licence: "license",
 };
 
 /** The word for a type of request or of answer. */
 export function wordOf(type: AdminRequest["type"] | AdminAnswer["type"]): string {
-  return formerNames[type] ?? type;
+  return otherWords[type] ?? type;
 }
 
 const owner: Actor = { name: "operator", role: "owner", address: "local", credential: "socket" };

@@ -14,7 +14,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5, b6, b7, b8], by: b1}
   - {at: 2s, do: publish, on: b1, says: first}
-  - {at: 3s, do: enrol, on: [b1, b2, b3, b4, b5, b6, b7, b8], envoys: 25, hostname: "web{n}.{name}.example.com"}
+  - {at: 3s, do: enroll, on: [b1, b2, b3, b4, b5, b6, b7, b8], envoys: 25, hostname: "web{n}.{name}.example.com"}
   - {at: 10s, fault: partition, groups: [[b1, b2, b3, b4], [b5, b6, b7, b8]], until: 25s}
   - {at: 12s, do: publish, on: b1, says: second}
 settle: 40s`;

@@ -50,7 +50,11 @@ test("TR-19 T30 another agent's place, a replayed check-in, too much: nothing is
   const place = new StateDir(victim.state, () => undefined).loadPlace();
   const key = new StateDir(thief.state, () => undefined).loadKey(signatures);
   if (place === null || key === null) throw new Error("the files are not there");
-  const endpoint = { bolt: (await statusOf(east)).self as BoltId, addresses: [`127.0.0.1:${east.grpcPort}`], tlsPin: east.pin() };
+  const endpoint = {
+    bolt: (await statusOf(east)).self as BoltId,
+    addresses: [`127.0.0.1:${east.grpcPort}`],
+    tlsPin: east.pin(),
+  };
   const line = await AgentConnection.connect({
     endpoint,
     tls: envoyTlsOf(key),

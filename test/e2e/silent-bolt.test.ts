@@ -40,7 +40,7 @@ test("an agent that gives up ends, although nobody has answered its attempt to c
   const endpoint = { bolt: signer.id, addresses: [`127.0.0.1:${await silentPort()}`], tlsPin: "ab".repeat(32) };
   // A token that quoted-printable mail has wrapped gets as far as any other.
   const text = encodeToken({ token, endpoints: [endpoint] }).replace(/.{75}/gu, "$&=\r\n");
-  const args = ["enrol", "--token", text, "--hostname", "web1.example.com", "--timeout", "1s", "--root", tempFolder()];
+  const args = ["enroll", "--token", text, "--hostname", "web1.example.com", "--timeout", "1s", "--root", tempFolder()];
   const ended = await new Promise((resolve) => {
     const options = { timeout: hangsMs };
     const child = execFile(process.execPath, [programs.vigo, ...args], options, (_error, _out, err) =>

@@ -112,7 +112,7 @@ test("a scenario that takes more memory than there is: left out of its folder, r
 test("more agents than fit are refused at once, and clones that do not fit when memory ends", async () => {
   const file = join(tempFolder(), "many.yaml");
   const enroll = (envoys: number): string =>
-    `- {at: 1s, do: enrol, on: b1, envoys: ${envoys}, hostname: "h{n}.b1.example.com"}\n`;
+    `- {at: 1s, do: enroll, on: b1, envoys: ${envoys}, hostname: "h{n}.b1.example.com"}\n`;
   const clones = '- {at: 2s, fault: agent-clone, envoys: "*"}\n'.repeat(3_000);
   for (const [steps, words] of [
     [enroll(100_000), "takes at least"],
@@ -182,7 +182,7 @@ test("random scenarios are judged like files, the same way in one thread as in t
 test("a rehearsal prints how far each version gets, and writes scenarios that pass", async () => {
   const folder = tempFolder();
   const spanner = join(folder, "ours.yaml");
-  const enrolled = "{at: 1s, do: enrol-hosts, on: b1, hostnames: [web1.b1.example.com, web2.b1.example.com]}";
+  const enrolled = "{at: 1s, do: enroll-hosts, on: b1, hostnames: [web1.b1.example.com, web2.b1.example.com]}";
   writeFileSync(
     spanner,
     `name: ours\nbolts: {count: 1, checkin: 10s, each: {b1: {standalone: true}}}\nsteps: [${enrolled}]\n`,

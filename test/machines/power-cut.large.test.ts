@@ -41,7 +41,7 @@ StandardError=append:${logFile}\nKillMode=process`;
   disk.write("/etc/systemd/system/vigo.service", `[Service]\n${service}\n[Install]\nWantedBy=multi-user.target\n`);
   machine.ask(
     ...vigo,
-    "enrol",
+    "enroll",
     "--no-next",
     "--hostname",
     hostname,

@@ -82,7 +82,7 @@ test("PO-12 an envoy is not handed to a bolt with an older policy until it has c
     1,
     ...four,
     "  - {at: 40s, do: publish, on: b1, says: old}",
-    '  - {at: 50s, do: enrol, on: b1, hostname: "web{n}.b1.example.com"}',
+    '  - {at: 50s, do: enroll, on: b1, hostname: "web{n}.b1.example.com"}',
     "  - {at: 80s, fault: disk-slow, bolt: b3, by: 30s, until: 200s}",
     "  - {at: 90s, do: publish, on: b1, says: new}",
     "  - {at: 95s, do: reassign, on: b1, envoy: web1.b1.example.com, from: b1, to: b3, id: early}",

@@ -47,7 +47,7 @@ test("a hold that is ordered at this build stops an agent of the last release at
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: b2, by: b1}",
-    "  - {at: 10s, do: enrol, on: b2, hostname: web1.b2.example.com}",
+    "  - {at: 10s, do: enroll, on: b2, hostname: web1.b2.example.com}",
   ]);
   const hold = { type: "hold", by: "anna", reason: "disks", forMs: 600_000, dryRun: false } as const;
   askSim(verdict, "b1", { ...hold, envoy: "web1.b2.example.com" });
@@ -70,10 +70,10 @@ test("only safety is judged while releases are mixed, and everything once all ar
       "settle: 30s",
       "steps:",
       "  - {at: 0s, do: found, on: b1}",
-      "  - {at: 5s, do: enrol, on: b1, hostname: early.b1.example.com}",
-      "  - {at: 7s, do: enrol, on: b1, hostname: early.b1.example.com}",
+      "  - {at: 5s, do: enroll, on: b1, hostname: early.b1.example.com}",
+      "  - {at: 7s, do: enroll, on: b1, hostname: early.b1.example.com}",
       `  - {at: 10s, do: upgrade, ${upgrade}}`,
-      "  - {at: 20s, do: enrol, on: b1, hostname: late.b1.example.com}",
+      "  - {at: 20s, do: enroll, on: b1, hostname: late.b1.example.com}",
     ]).run;
     checker.fail("P4", "b1", "miscounts");
     checker.fail("P6", "b1", "readmits", "safety");

@@ -23,7 +23,7 @@ export class GroupRollout {
         const [as, on] = name.split(".");
         return [
           { at: "4s", do: "make-token", on, as, hostnames: `{id}.${name}.example.com`, uses: 100 },
-          { at: "5s", do: "enrol-with", enrollment_token: as, envoys, hostname: "{id}" },
+          { at: "5s", do: "enroll-with", enrollment_token: as, envoys, hostname: "{id}" },
         ];
       }),
       // The oracles of rollouts watch only a scenario that has a plan.
@@ -89,7 +89,7 @@ export class GroupRollout {
 
   /** Returns the new machines after their first check-in. */
   boot(token: string, envoys = 1): SimEnvoy[] {
-    this.play({ do: "enrol-with", enrollment_token: token, envoys, hostname: "{id}" });
+    this.play({ do: "enroll-with", enrollment_token: token, envoys, hostname: "{id}" });
     return this.#playing.run.world.envoys.slice(-envoys);
   }
 }

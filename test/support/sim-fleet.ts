@@ -20,9 +20,9 @@ export const threeBolts = [
   "steps:",
   "  - {at: 0s, do: found, on: b1}",
   "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-  '  - {at: 30s, do: enrol, on: b1, envoys: 40, hostname: "web{n}.b1.example.com"}',
-  '  - {at: 30s, do: enrol, on: b1, envoys: 40, hostname: "app{n}.b2.example.com"}',
-  '  - {at: 30s, do: enrol, on: b1, envoys: 40, hostname: "db{n}.b3.example.com"}',
+  '  - {at: 30s, do: enroll, on: b1, envoys: 40, hostname: "web{n}.b1.example.com"}',
+  '  - {at: 30s, do: enroll, on: b1, envoys: 40, hostname: "app{n}.b2.example.com"}',
+  '  - {at: 30s, do: enroll, on: b1, envoys: 40, hostname: "db{n}.b3.example.com"}',
 ];
 
 /** An order for all envoys, by hostname. */

@@ -117,7 +117,7 @@ test("RW-8 a scenario that passes is reported for both worlds in every form, and
 
 test("paused, stopping and full servers, failing and cloned agents are as simulated", async () => {
   const scenario = `${pair}  - {at: 2s, do: publish, on: b1, says: first}
-  - {at: 2s, do: enrol, on: b1, hostname: web.b1.example.com}
+  - {at: 2s, do: enroll, on: b1, hostname: web.b1.example.com}
   - {at: 5s, fault: resource-fails, envoys: "*", resource: directory /srv/scenario, until: 9s}
   - {at: 5s, fault: resource-fails, envoys: "*", resource: file /srv/scenario/page, until: 9s}
   - {at: 6s, do: edit, envoys: "*"}
@@ -154,11 +154,11 @@ steps:
   - {at: 13s, fault: clone, bolt: b2, as: twin}
   - {at: 20s, fault: wipe, bolt: twin}
 expect:
-  - {at: 2s, expect: {on: b1, licence: within}}
-  - {at: 12s, expect: {on: b1, licence: blocked}}
-  - {at: 12s, expect: {on: b2, licence: within}}
+  - {at: 2s, expect: {on: b1, license: within}}
+  - {at: 12s, expect: {on: b1, license: blocked}}
+  - {at: 12s, expect: {on: b2, license: within}}
   - {at: 19s, expect: {on: b1, sees: b2, marked: [duplicate]}}
-  - {at: 20500ms, expect: {on: b1, licence: blocked}}
+  - {at: 20500ms, expect: {on: b1, license: blocked}}
 `;
   expect(violationsIn(await start(scenario, ["--grace", "5m", "-o", "json"]).ended)).toEqual([[], []]);
 });

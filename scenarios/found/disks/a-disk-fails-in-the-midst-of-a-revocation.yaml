@@ -7,7 +7,7 @@ steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
   - {at: 59s, do: make-token, on: b1, as: t1x60000, hostnames: t1x60000-*, uses: 3, ttl: 2m}
-  - {at: 1m, do: enrol-with, enrollment_token: t1x60000, hostname: "other-2-{n}.b2.example.com", envoys: 4, via: b1}
+  - {at: 1m, do: enroll-with, enrollment_token: t1x60000, hostname: "other-2-{n}.b2.example.com", envoys: 4, via: b1}
   - {at: 1m, fault: isolate, bolts: b2, until: 2m3s261ms}
   - {at: 1m1ms, do: revoke-token, on: b1, enrollment_token: t1x60000, by_text: false, digits: 64}
   - {at: 1m11s64ms, fault: disk-read-only, bolt: b1, until: 2m54s581ms}

@@ -7,7 +7,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 31s, do: enrol, on: b1, envoys: 2, hostname: "db{n}.b1.example.com", beside: b2}
+  - {at: 31s, do: enroll, on: b1, envoys: 2, hostname: "db{n}.b1.example.com", beside: b2}
   - {at: 1m23ms, fault: slow, bolt: b2, speed: 0.01%, until: 1m16s41ms}
   - {at: 1m250ms, do: admit, bolts: b4, by: b2}
   - {at: 1m1s384ms, fault: partition, groups: [[b1, b3], [b2, b4]], until: 1m32s217ms}

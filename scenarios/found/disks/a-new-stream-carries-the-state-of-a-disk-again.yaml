@@ -7,8 +7,8 @@ settle: 3m30s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
   - {at: 45s, do: publish-crates, on: b3, says: before the damage, lines: [{match: "*", crates: [base, assets]}]}
   - {at: 1m3s529ms, fault: disk-lose-tail, bolt: b1, last: 29s13ms, until: 1m3s549ms}
   - {at: 1m18s809ms, do: read-envoys, on: b3, limit: 2}

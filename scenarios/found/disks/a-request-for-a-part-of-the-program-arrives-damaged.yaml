@@ -7,8 +7,8 @@ settle: 3m30s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 6, hostname: "web{n}.b1.example.com"}
-  - {at: 32s, do: enrol, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 6, hostname: "web{n}.b1.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
   - {at: 45s, do: install-servers, bolts: [b1, b2, b3], version: 0.10.0}
   - {at: 50s, do: install-agents, envoys: "*", version: 0.2.0}
   - {at: 1m10ms, fault: stream-corrupt, where: memory, share: 5%, until: 1m34s936ms}

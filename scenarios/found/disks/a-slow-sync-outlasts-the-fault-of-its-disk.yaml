@@ -8,7 +8,7 @@ settle: 2m26s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
   - {at: 1m45s410ms, fault: crash, bolt: b2, until: 1m53s910ms}
   - {at: 1m53s410ms, do: takeover, on: b1, bolt: b2}
   - {at: 3m20s, fault: disk-slow, bolt: b3, by: 20s, until: 4m1s}

@@ -11,7 +11,7 @@ steps:
   - {at: 1s, do: invite, on: b1, as: for-b4}
   - {at: 2s, do: join, bolt: b2, with: for-b2, retry: 1s}
   - {at: 2s, do: join, bolt: b4, with: for-b4, retry: 1s}
-  - {at: 33s, do: enrol, on: b4, envoys: 2, hostname: "web{n}.b4.example.com", dry_run: first}
+  - {at: 33s, do: enroll, on: b4, envoys: 2, hostname: "web{n}.b4.example.com", dry_run: first}
   - {at: 1m3s829ms, do: admit, bolts: b5, by: b4}
   - {at: 1m37s593ms, fault: wipe, bolt: b4}
   - {at: 1m37s945ms, do: mark, bolt: b4, as: b4-until-97945}

@@ -7,13 +7,13 @@ settle: 3m14s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
   - {at: 1m11s339ms, fault: crash, bolt: b2, until: 1m14s736ms}
   - {at: 1m11s439ms, do: take-out, on: b1, envoy: web2.b3.example.com}
   - {at: 1m14s636ms, fault: crash, bolt: b1, until: 1m36s475ms}
   - {at: 1m45s354ms, fault: keep-image, bolt: b2, as: b2-at-110201}
   - {at: 1m50s201ms, fault: copy-old-image, bolt: b2, image: b2-at-110201}
-  - {at: 1m53s407ms, do: enrol, on: b2, hostname: web2.b3.example.com}
+  - {at: 1m53s407ms, do: enroll, on: b2, hostname: web2.b3.example.com}
   - {at: 2m4s566ms, fault: lose-disk, bolt: b3, until: 2m17s747ms}
   - {at: 2m34s785ms, do: repair}
   - {at: 2m48s, do: reseed, on: b1}

@@ -7,7 +7,7 @@ steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
   - {at: 59s, do: make-token, on: b1, as: t1x60000, hostnames: t1x60000-*, uses: 3, ttl: 1m}
-  - {at: 1m, do: enrol-with, enrollment_token: t1x60000, hostname: "t1x60000-2-{n}.b1.example.com", envoys: 1, via: b2}
+  - {at: 1m, do: enroll-with, enrollment_token: t1x60000, hostname: "t1x60000-2-{n}.b1.example.com", envoys: 1, via: b2}
   - {at: 1m4ms, fault: swizzle, bolts: [b1, b2], until: 1m17s842ms}
   - {at: 1m5s659ms, fault: swizzle, bolts: [b1, b2], until: 2m48s447ms}
   - {at: 1m28s574ms, fault: agent-clone, envoys: "*", until: 2m57s66ms}

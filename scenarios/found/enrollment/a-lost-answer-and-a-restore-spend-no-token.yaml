@@ -6,8 +6,8 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 31s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
-  - {at: 32s, do: enrol, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
   - {at: 59s1ms, do: make-token, on: b3, as: t4x60001, hostnames: t4x60001-*, uses: 3, ttl: 1m, dry_run: first}
   - {at: 59s2ms, do: make-token, on: b3, as: t6x60002, hostnames: t6x60002-*, uses: 1, ttl: 2m}
   - {at: 1m, fault: crash-at-effect, bolt: b2, number: 8, until: 1m7s364ms}

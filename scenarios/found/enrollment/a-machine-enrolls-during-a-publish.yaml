@@ -7,7 +7,7 @@ steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5, b6, b7, b8, b9, b10, b11, b12, b13, b14, b15, b16, b17, b18, b19, b20], by: b1}
   - {at: 36s, do: publish-crates, on: b2, says: ports, lines: [{match: web1.b19.example.com, port: 8001, crates: [web]}, {match: web1.b17.example.com, port: 8001, crates: [web]}, {match: web1.b14.example.com, port: 8001, crates: [web]}, {match: "*", port: 8001, crates: [web]}], edition: 1, leave_behind: true}
-  - {at: 40s, do: enrol, on: b11, envoys: 1, hostname: "web{n}.b11.example.com"}
+  - {at: 40s, do: enroll, on: b11, envoys: 1, hostname: "web{n}.b11.example.com"}
   - {at: 40s, do: publish-crates, on: b7, says: at 40s, lines: [{match: web1.*, crates: [assets]}], without: [file /etc/db.tuning, file /etc/db.pass, file /etc/motd], edition: 1}
   - {at: 44s, do: publish-crates, on: b7, says: at 40s bad, lines: [{match: web1.*, crates: [assets]}], without: [file /etc/db.tuning, file /etc/db.pass, file /etc/motd], edition: 5}
   - {at: 48s, do: publish-crates, on: b7, says: at 40s worse, lines: [{match: web1.*, crates: [assets]}], without: [file /etc/db.tuning, file /etc/db.pass, file /etc/motd], edition: 1}

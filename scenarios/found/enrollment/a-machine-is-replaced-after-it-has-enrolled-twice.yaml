@@ -7,11 +7,11 @@ steps:
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 10s, do: make-token, on: b1, as: t1, hostnames: "*"}
   - {at: 11s, do: make-token, on: b1, as: t2, hostnames: "*"}
-  - {at: 15s, do: enrol-with, enrollment_token: t1, hostname: x.b1.example.com}
+  - {at: 15s, do: enroll-with, enrollment_token: t1, hostname: x.b1.example.com}
   - {at: 30s, do: take-out, on: b1, envoy: x.b1.example.com}
-  - {at: 45s, do: enrol-again, enrollment_token: t2, envoys: x.b1.example.com}
+  - {at: 45s, do: enroll-again, enrollment_token: t2, envoys: x.b1.example.com}
   - {at: 70s, do: take-out, on: b1, envoy: x.b1.example.com, replace: true}
-  - {at: 80s, do: enrol-with, enrollment_token: t2, hostname: x.b1.example.com, reinstalled: true}
-  - {at: 90s, do: enrol-with, enrollment_token: t1, hostname: y.b1.example.com}
+  - {at: 80s, do: enroll-with, enrollment_token: t2, hostname: x.b1.example.com, reinstalled: true}
+  - {at: 90s, do: enroll-with, enrollment_token: t1, hostname: y.b1.example.com}
 expect:
   - finally: {on: b1, serves: 1}

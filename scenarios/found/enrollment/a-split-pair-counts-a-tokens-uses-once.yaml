@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 31s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com", dry_run: first}
+  - {at: 31s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com", dry_run: first}
   - {at: 1m, do: drain, on: b1, bolt: b2, rate: 50, dry_run: first}
   - {at: 1m1s635ms, fault: partition, groups: [[b2], [b1]], until: 1m11s829ms}
   - {at: 1m9s986ms, do: list-tokens, on: b3, dry_run: true}

@@ -13,7 +13,7 @@ steps:
   - {at: 59s2ms, do: make-token, on: b3, as: t5x60002, hostnames: t5x60002-*, uses: 1, ttl: 1m}
   - {at: 1m, fault: thief, bolt: b3, image: thief-60000, as: thief-60000}
   - {at: 1m2ms, do: revoke-token, on: b3, enrollment_token: t5x60002, by_text: true, digits: 64}
-  - {at: 1m76ms, do: enrol-with, enrollment_token: t5x60002, hostname: "t5x60002-7-{n}.b3.example.com", envoys: 2, via: b1}
+  - {at: 1m76ms, do: enroll-with, enrollment_token: t5x60002, hostname: "t5x60002-7-{n}.b3.example.com", envoys: 2, via: b1}
   - {at: 2m54s1ms, fault: power-cut, bolt: thief-60000}
   - {at: 3m24s, do: remove, on: b2, bolt: b3, recovery: true, cut: thief-60000}
   - {at: 3m29s, do: repair, activate: false}

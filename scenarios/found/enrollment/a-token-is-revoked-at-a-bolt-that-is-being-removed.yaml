@@ -11,7 +11,7 @@ steps:
   - {at: 59s1ms, do: make-token, on: b4, as: t4x60001, hostnames: t4x60001-*, uses: 3, ttl: 1m, dry_run: first}
   - {at: 1m, do: remove, on: b4, bolt: b3}
   - {at: 1m1ms, do: revoke-token, on: b3, enrollment_token: t4x60001, by_text: true, digits: 12, dry_run: first}
-  - {at: 1m49s511ms, do: enrol-with, enrollment_token: t4x60001, hostname: "t4x60001-5-{n}.b1.example.com", envoys: 1, via: b2}
+  - {at: 1m49s511ms, do: enroll-with, enrollment_token: t4x60001, hostname: "t4x60001-5-{n}.b1.example.com", envoys: 1, via: b2}
   - {at: 2m14s, do: repair, activate: false}
   - {at: 2m29s, do: repair, activate: false}
   - {at: 2m44s, do: repair, activate: false}

@@ -9,7 +9,7 @@ steps:
   - {at: 30s, fault: disk-full, bolt: b3, until: 150s}
   - {at: 60s, do: revoke-token, on: b1, enrollment_token: t, by_text: true}
   - {at: 65s, do: revoke-token, on: b1, enrollment_token: t, by_text: true}
-  - {at: 80s, do: enrol-with, enrollment_token: t, hostname: x.b1.example.com, via: b1}
+  - {at: 80s, do: enroll-with, enrollment_token: t, hostname: x.b1.example.com, via: b1}
   - {at: 151s, fault: restart, bolt: b3}
 expect:
   - finally: {envoy: x.b1.example.com, refused: [VOUCHER_REFUSED]}

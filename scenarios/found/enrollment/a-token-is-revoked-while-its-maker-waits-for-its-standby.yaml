@@ -9,6 +9,6 @@ steps:
   - {at: 30s, fault: stop, bolt: b2, until: 150s}
   - {at: 50s, do: make-token, on: b3, as: other, hostnames: "*"}
   - {at: 72s, do: revoke-token, on: b1, enrollment_token: t, by_text: true}
-  - {at: 80s, do: enrol-with, enrollment_token: t, hostname: x.b1.example.com, via: b1}
+  - {at: 80s, do: enroll-with, enrollment_token: t, hostname: x.b1.example.com, via: b1}
 expect:
   - finally: {envoy: x.b1.example.com, refused: [VOUCHER_REFUSED]}

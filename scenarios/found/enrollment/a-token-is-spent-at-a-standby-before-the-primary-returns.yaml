@@ -8,9 +8,9 @@ steps:
   - {at: 10s, do: make-token, on: b1, as: t1, hostnames: "*.b1.example.com"}
   - {at: 30s, fault: power-cut, bolt: b1, until: 100s}
   - {at: 60s, do: promote, on: b2}
-  - {at: 70s, do: enrol-with, enrollment_token: t1, hostname: x.b1.example.com, via: b2}
+  - {at: 70s, do: enroll-with, enrollment_token: t1, hostname: x.b1.example.com, via: b2}
   - {at: 130s, do: return, on: b2, bolt: b1}
   - {at: 140s, do: rebalance, on: b2}
-  - {at: 180s, do: enrol-with, enrollment_token: t1, hostname: y.b1.example.com}
+  - {at: 180s, do: enroll-with, enrollment_token: t1, hostname: y.b1.example.com}
 expect:
   - finally: {on: b1, serves: 1}

@@ -5,11 +5,11 @@ bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
-  - {at: 32s, do: enrol, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
   - {at: 1m, fault: partition, groups: [[b1, b4], [b2, b3, b5]], until: 1m53s699ms}
-  - {at: 1m2s, do: enrol, on: b2, envoys: 2, hostname: "at62000-{n}.b1.example.com"}
+  - {at: 1m2s, do: enroll, on: b2, envoys: 2, hostname: "at62000-{n}.b1.example.com"}
   - {at: 1m2s636ms, do: take-out, on: b2, envoy: web1.b3.example.com}
   - {at: 1m3s561ms, fault: disk-full, bolt: b2, until: 2m}
   - {at: 1m10s561ms, do: edit, envoys: "*"}
@@ -43,7 +43,7 @@ steps:
   - {at: 4m9s309ms, do: rebalance, on: b3}
   - {at: 4m10s579ms, do: compare-answers, on: b1, source: fanout}
   - {at: 4m11s89ms, do: reassign, on: b1, envoy: at62000-2.b1.example.com, from: b1, to: b3}
-  - {at: 4m11s594ms, do: enrol, on: b3, envoys: 1, hostname: "at251594-{n}.b3.example.com"}
+  - {at: 4m11s594ms, do: enroll, on: b3, envoys: 1, hostname: "at251594-{n}.b3.example.com"}
   - {at: 4m12s485ms, do: publish, on: b1, says: at 4m12s485ms}
   - {at: 4m12s636ms, fault: agent-crash, envoys: "*", until: 5m14s641ms}
   - {at: 4m15s636ms, fault: agent-old-image, envoys: "*", copy: agents-at-255636}
@@ -56,7 +56,7 @@ steps:
   - {at: 5m57s931ms, fault: agent-deaf, envoys: "*.b2.example.com", until: 6m22s}
   - {at: 5m58s789ms, do: compare-answers, on: b3, source: local}
   - {at: 6m4s789ms, fault: loss, share: 7%, until: 6m22s}
-  - {at: 6m6s9ms, do: enrol, on: b1, envoys: 1, hostname: "at366009-{n}.b3.example.com"}
+  - {at: 6m6s9ms, do: enroll, on: b1, envoys: 1, hostname: "at366009-{n}.b3.example.com"}
   - {at: 6m32s, do: admit, bolts: b4, by: b1}
   - {at: 6m52s, do: remove, on: b1, bolt: b2, recovery: true}
   - {at: 6m52s, do: leave, bolt: b4}

@@ -9,7 +9,7 @@ steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
   - {at: 44s, do: install-license, bolt: b4, alone: true, spare: 100}
-  - {at: 45s, do: enrol, on: b4, envoys: 10, hostname: "full{n}.b4.example.com", dry_run: first}
+  - {at: 45s, do: enroll, on: b4, envoys: 10, hostname: "full{n}.b4.example.com", dry_run: first}
   - {at: 58s, do: install-license, bolt: b4, alone: true, spare: 0}
   - {at: 1m, fault: agent-damage, envoys: "*", file: place, copies: both, until: 1m1s888ms}
   - {at: 1m3s, do: install-license, bolt: b4, alone: true, spare: 0}

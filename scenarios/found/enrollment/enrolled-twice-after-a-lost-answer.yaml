@@ -6,7 +6,7 @@ steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}
   - {at: 10s, do: make-token, on: b2, as: both, hostnames: "*", uses: 2}
-  - {at: 20s, do: enrol-with, enrollment_token: both, hostname: web1.b1.example.com, via: b2}
+  - {at: 20s, do: enroll-with, enrollment_token: both, hostname: web1.b1.example.com, via: b2}
   - {at: 20s, fault: lost-answer, envoys: "*", says: enrolled, until: 26s}
   - {at: 22s, fault: partition, groups: [[b1], [b2]], until: 90s}
   - {at: 23s, do: pin, on: b2, hostname: web1.b1.example.com, to: b2}

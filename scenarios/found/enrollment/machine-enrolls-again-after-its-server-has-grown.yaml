@@ -6,7 +6,7 @@ seed: 99200536
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s
 steps:
-  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
   - {at: 1m15s483ms, do: grow, bolt: b1}
   - {at: 1m15s483ms, fault: agent-damage, envoys: web2.b1.example.com, file: place, copies: both, until: 2m28s845ms}
   - {at: 4m8s, do: repair, activate: false}

@@ -7,17 +7,17 @@ settle: 1m
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}
-  - {at: 10s, do: enrol, on: b2, hostname: out.b2.example.com}
+  - {at: 10s, do: enroll, on: b2, hostname: out.b2.example.com}
   - {at: 20s, do: make-token, on: b2, as: leaked, hostnames: "*"}
   - {at: 20s, do: make-token, on: b2, as: single, hostnames: "*"}
   - {at: 30s, do: backup, bolt: b2, as: nightly}
   - {at: 31s, do: revoke-token, on: b2, enrollment_token: leaked}
-  - {at: 32s, do: enrol-with, enrollment_token: single, hostname: first.b2.example.com}
+  - {at: 32s, do: enroll-with, enrollment_token: single, hostname: first.b2.example.com}
   - {at: 33s, do: take-out, on: b2, envoy: out.b2.example.com}
   - {at: 70s, do: restore, bolt: b2, backup: nightly}
-  - {at: 71s, do: enrol-with, enrollment_token: single, hostname: second.b2.example.com}
-  - {at: 72s, do: enrol-with, enrollment_token: leaked, hostname: stranger.b2.example.com}
-  - {at: 110s, do: enrol-with, enrollment_token: leaked, hostname: stranger.b1.example.com, via: b1}
+  - {at: 71s, do: enroll-with, enrollment_token: single, hostname: second.b2.example.com}
+  - {at: 72s, do: enroll-with, enrollment_token: leaked, hostname: stranger.b2.example.com}
+  - {at: 110s, do: enroll-with, enrollment_token: leaked, hostname: stranger.b1.example.com, via: b1}
 expect:
   - {finally: {on: b2, serves: 1}}
   - {never: {on: b1, serves: 1}}

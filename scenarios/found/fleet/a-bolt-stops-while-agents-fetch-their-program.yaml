@@ -4,7 +4,7 @@ seed: 98000184
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s
 steps:
-  - {at: 30s, do: enrol, on: b1, envoys: 7, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 7, hostname: "web{n}.b1.example.com"}
   - {at: 45s, do: install-servers, bolts: [b1], version: 0.10.0}
   - {at: 50s, do: install-agents, envoys: "*", version: 0.2.0}
   - {at: 1m13s363ms, do: upgrade, on: b1, envoys: "*", dry_run: first}

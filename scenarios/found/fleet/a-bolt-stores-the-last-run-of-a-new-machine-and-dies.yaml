@@ -7,9 +7,9 @@ settle: 3m10s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 20s, do: enrol, on: b1, envoys: 24, hostname: "crowd{n}.b1.example.com", dry_run: first}
-  - {at: 30s, do: enrol, on: b1, envoys: 1, hostname: "web{n}.b1.example.com", dry_run: first}
-  - {at: 31s, do: enrol, on: b2, envoys: 3, hostname: "web{n}.b2.example.com", dry_run: first}
+  - {at: 20s, do: enroll, on: b1, envoys: 24, hostname: "crowd{n}.b1.example.com", dry_run: first}
+  - {at: 30s, do: enroll, on: b1, envoys: 1, hostname: "web{n}.b1.example.com", dry_run: first}
+  - {at: 31s, do: enroll, on: b2, envoys: 3, hostname: "web{n}.b2.example.com", dry_run: first}
   - {at: 40s, do: publish, on: b2, says: before the authors, dry_run: first}
   - {at: 1m, fault: agent-restart, envoys: "*"}
   - {at: 1m2s112ms, fault: crash-at-effect, bolt: b2, number: 11, until: 1m24s399ms}

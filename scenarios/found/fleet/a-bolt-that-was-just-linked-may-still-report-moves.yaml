@@ -6,7 +6,7 @@ settle: 6m10s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 20s, do: enrol, on: b1, envoys: 14, hostname: "crowd{n}.b1.example.com"}
+  - {at: 20s, do: enroll, on: b1, envoys: 14, hostname: "crowd{n}.b1.example.com"}
   - {at: 1m, do: drain, on: b1, bolt: b1, rate: 2}
   - {at: 1m2ms, fault: slow, bolt: b1, speed: 10%, until: 2m14s239ms}
   - {at: 1m352ms, fault: disk-full, bolt: b2, until: 1m3s278ms}

@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 1, hostname: "web{n}.b3.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 1, hostname: "web{n}.b3.example.com"}
   - {at: 1m19s626ms, do: mark, bolt: b1, as: b1-until-79626}
   - {at: 1m19s854ms, do: remove, on: b1, bolt: b3}
   - {at: 1m19s995ms, do: admit, bolts: b3, by: b1}

@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
   - {at: 1m3s296ms, do: mark, bolt: b1, as: b1-until-63296}
   - {at: 1m3s761ms, do: remove, on: b1, bolt: b2}
   - {at: 1m7s848ms, do: remove, on: b1, bolt: b3}

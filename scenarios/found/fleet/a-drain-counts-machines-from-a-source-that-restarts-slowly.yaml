@@ -7,9 +7,9 @@ settle: 6m10s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 20s, do: enrol, on: b1, envoys: 15, hostname: "crowd{n}.b1.example.com"}
-  - {at: 30s, do: enrol, on: b1, envoys: 7, hostname: "web{n}.b1.example.com"}
-  - {at: 1m577ms, do: enrol, on: b2, envoys: 4, hostname: "slow60577-{n}.b2.example.com"}
+  - {at: 20s, do: enroll, on: b1, envoys: 15, hostname: "crowd{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 7, hostname: "web{n}.b1.example.com"}
+  - {at: 1m577ms, do: enroll, on: b2, envoys: 4, hostname: "slow60577-{n}.b2.example.com"}
   - {at: 1m590ms, fault: power-cut, bolt: b2, until: 1m29s659ms}
   - {at: 1m3s577ms, do: rebalance, on: b1, rate: 1}
   - {at: 1m4s82ms, do: rebalance-order, on: b1, order: stop}

@@ -11,6 +11,6 @@ steps:
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 12s, do: make-token, on: b2, as: app, hostnames: "app-{id}.cloud.b3.example.com", uses: 500}
   - {at: 14s, fault: cloud-group, until: 1m41s, enrollment_token: app, size: 2, every: 2s, boot: 5s, lifetime: 400s, unhealthy: 1m}
-  - {at: 31s, do: enrol, on: b1, envoys: 2, hostname: "db{n}.b1.example.com", beside: b2}
+  - {at: 31s, do: enroll, on: b1, envoys: 2, hostname: "db{n}.b1.example.com", beside: b2}
   - {at: 1m, do: publish-crates, lines: [{match: "*", crates: [web, checks]}], on: b3, says: in the cloud at 1m, plan: {waves: [{canaries: 1}, rest]}, harm: {does: gets-replaced, after: 4s, signs_off: true}}
   - {at: 2m49s, do: drain, on: b3, bolt: b3, to: b1, rate: 1}

@@ -7,10 +7,10 @@ settle: 6m10s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 20s, do: enrol, on: b1, envoys: 23, hostname: "crowd{n}.b1.example.com", dry_run: first}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com", dry_run: first}
-  - {at: 31s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
-  - {at: 32s, do: enrol, on: b3, envoys: 1, hostname: "web{n}.b3.example.com", dry_run: first}
+  - {at: 20s, do: enroll, on: b1, envoys: 23, hostname: "crowd{n}.b1.example.com", dry_run: first}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com", dry_run: first}
+  - {at: 31s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 1, hostname: "web{n}.b3.example.com", dry_run: first}
   - {at: 1m, fault: agent-restart, envoys: "*"}
   - {at: 3m38s, do: repair, activate: false}
   - {at: 3m53s, do: repair, activate: false}

@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com", dry_run: first}
+  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com", dry_run: first}
   - {at: 1m45s868ms, fault: clock-freeze, bolt: b1, until: 4m21s554ms}
   - {at: 2m19s242ms, fault: disk-full, bolt: b1, until: 2m21s315ms}
   - {at: 2m19s242ms, do: pin, on: b1, hostname: web2.b1.example.com, to: b3}

@@ -7,7 +7,7 @@ settle: 9m30s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 33s, do: enrol, on: b4, envoys: 2, hostname: "web{n}.b4.example.com", dry_run: first}
+  - {at: 33s, do: enroll, on: b4, envoys: 2, hostname: "web{n}.b4.example.com", dry_run: first}
   - {at: 59s, do: make-token, on: b1, as: t6x60000, hostnames: t6x60000-*, uses: 1}
   - {at: 1m, do: backup, bolt: b1, as: t6x60000}
   - {at: 1m100ms, do: rename-with, enrollment_token: t6x60000, envoys: web1.b4.example.com, hostname: t6x60000-renamed.b1.example.com}
@@ -21,7 +21,7 @@ steps:
   - {at: 3m16s174ms, do: restore, bolt: b4, backup: t7x93174, keep_config: true}
   - {at: 3m16s796ms, fault: stop, bolt: b3, until: 3m17s675ms}
   - {at: 3m17s214ms, fault: isolate, bolts: b4, until: 3m21s214ms}
-  - {at: 3m17s314ms, do: enrol, on: b4, hostname: stranger197214.b4.example.com, dry_run: first}
+  - {at: 3m17s314ms, do: enroll, on: b4, hostname: stranger197214.b4.example.com, dry_run: first}
   - {at: 3m22s214ms, do: remove, on: b1, bolt: b4, recovery: true, dry_run: first}
   - {at: 3m22s579ms, fault: clone, bolt: b1, as: clone-202579}
   - {at: 3m22s786ms, do: invite, on: b3, as: at-202786-940, ttl: 1m, dry_run: first}

@@ -7,7 +7,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 5, hostname: "web{n}.b3.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 5, hostname: "web{n}.b3.example.com"}
   - {at: 3m8s788ms, fault: power-cut, bolt: b3, until: 4m11s788ms}
   - {at: 3m13s698ms, fault: agent-keep-image, envoys: "*", as: agents-at-234076}
   - {at: 3m43s788ms, do: takeover, on: b2, bolt: b3}

@@ -7,7 +7,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
   - {at: 1m5s735ms, do: drain-order, on: b3, bolt: b3, order: activate}
   - {at: 1m13s516ms, do: rename, on: b3, envoys: web1.b3.example.com, to: renamed.b1.example.com}
   - {at: 1m13s998ms, do: follow-advice}

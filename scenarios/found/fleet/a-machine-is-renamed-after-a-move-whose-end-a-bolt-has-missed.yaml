@@ -8,7 +8,7 @@ settle: 5m
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 20s, do: enrol, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
+  - {at: 20s, do: enroll, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
   - {at: 30s, do: make-token, on: b1, as: names, hostnames: "*", uses: 5, ttl: 30d}
   - {at: 55s, fault: agent-crash, envoys: web1.b1.example.com, until: 70s}
   - {at: 1m, do: reassign, on: b1, envoy: web1.b1.example.com, from: b1, to: b2}

@@ -6,10 +6,10 @@ settle: 2m34s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 31s, do: enrol, on: b1, envoys: 3, hostname: "db{n}.b1.example.com", beside: b2, dry_run: first}
+  - {at: 31s, do: enroll, on: b1, envoys: 3, hostname: "db{n}.b1.example.com", beside: b2, dry_run: first}
   - {at: 59s, do: make-token, on: b2, as: t1x60000, hostnames: t1x60000-*, uses: 3, ttl: 30d, dry_run: first}
-  - {at: 1m, do: enrol-with, enrollment_token: t1x60000, hostname: "t1x60000-2-{n}.b2.example.com", envoys: 2, via: b2}
-  - {at: 1m6ms, do: enrol-with, enrollment_token: t1x60000, hostname: "t1x60000-3-{n}.b2.example.com", envoys: 1, via: b2}
+  - {at: 1m, do: enroll-with, enrollment_token: t1x60000, hostname: "t1x60000-2-{n}.b2.example.com", envoys: 2, via: b2}
+  - {at: 1m6ms, do: enroll-with, enrollment_token: t1x60000, hostname: "t1x60000-3-{n}.b2.example.com", envoys: 1, via: b2}
   - {at: 1m3s950ms, fault: power-cut, bolt: b2, until: 2m23s618ms}
   - {at: 1m5s308ms, fault: agent-deaf, envoys: "*", until: 2m26s425ms}
   - {at: 1m6s358ms, do: push-names, on: b1, names: [db1.b1.example.com, db3.b1.example.com, nobody.example.com], dry_run: first}
@@ -41,13 +41,13 @@ steps:
   - {at: 1m23s974ms, do: drain-status, on: b2, bolt: b1}
   - {at: 1m28s38ms, do: takeover, on: b1, bolt: b2, dry_run: first}
   - {at: 1m34s200ms, do: restore, bolt: b1, backup: t10x72200, keep_config: true}
-  - {at: 1m37s200ms, do: enrol-with, enrollment_token: t10x72200, hostname: t10x72200-late.b1.example.com}
+  - {at: 1m37s200ms, do: enroll-with, enrollment_token: t10x72200, hostname: t10x72200-late.b1.example.com}
   - {at: 1m37s453ms, do: make-token, on: b2, as: t16x98453, hostnames: t16x98453-*, uses: 1, ttl: 1d}
   - {at: 2m12s424ms, do: pin, on: b1, hostname: db2.b1.example.com}
   - {at: 2m24s381ms, do: return, on: b2, bolt: b2, dry_run: first}
   - {at: 2m54s188ms, do: make-token, on: b1, as: t25x175188, hostnames: "*", uses: 3, ttl: 30d, dry_run: first}
   - {at: 2m55s188ms, do: rename-with, enrollment_token: t25x175188, envoys: db3.b1.example.com, hostname: t25x175188-renamed.b2.example.com}
-  - {at: 2m55s191ms, do: enrol, on: b1, hostname: db3.b1.example.com}
+  - {at: 2m55s191ms, do: enroll, on: b1, hostname: db3.b1.example.com}
   - {at: 6m18s, do: return, on: b2, bolt: b2, dry_run: first}
   - {at: 6m23s, do: repair, activate: true}
   - {at: 6m38s, do: repair, activate: true}

@@ -6,8 +6,8 @@ settle: 2m30s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com", dry_run: first}
-  - {at: 34s, do: enrol, on: b5, envoys: 3, hostname: "web{n}.b5.example.com", dry_run: first}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com", dry_run: first}
+  - {at: 34s, do: enroll, on: b5, envoys: 3, hostname: "web{n}.b5.example.com", dry_run: first}
   - {at: 37s, do: set-authors, on: b3, keys: [anna, anna-2, bob, carol, dan, erin], need: 2}
   - {at: 57s265ms, do: publish-crates, on: b5, says: ports, lines: [{match: web3.b5.example.com, port: 8002, crates: [web]}, {match: web3.b2.example.com, port: 8002, crates: [web]}, {match: web1.b2.example.com, port: 8002, crates: [web]}, {match: "*", port: 8002, crates: [web]}], edition: 2, plan: {waves: [{canaries: 1}, {match: [web2.*]}, {share: 10%}, rest], tolerate: 1}, harm: {does: restarts, resource: file /etc/site.conf, contains: listen 8002;, after: 0s, envoys: "*"}, leave_behind: true}
   - {at: 1m19s725ms, fault: swizzle, bolts: [b1, b2, b3, b4, b5], until: 2m30s119ms}

@@ -6,7 +6,7 @@ settle: 2m30s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
   - {at: 57s214ms, do: publish-crates, on: b1, says: ports, lines: [{match: web1.b1.example.com, port: 8002, crates: [web]}, {match: web2.b2.example.com, port: 8002, crates: [web]}, {match: web1.b2.example.com, port: 8002, crates: [web]}, {match: "*", port: 8002, crates: [web]}], edition: 2, plan: {waves: [{share: 45%, bake: 10s}, rest]}, harm: {does: restarts, resource: file /etc/site.conf, contains: listen 8002;, after: 0s, envoys: "*"}}
   - {at: 1m689ms, fault: disk-read-only, bolt: b3, until: 2m17s617ms}
   - {at: 1m1s47ms, fault: partition, groups: [[b1, b2, b4, b5], [b3]], until: 2m30s759ms}

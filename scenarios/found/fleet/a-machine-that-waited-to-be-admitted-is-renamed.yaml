@@ -10,7 +10,7 @@ steps:
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 15s, do: make-token, on: b2, as: names, hostnames: "*", uses: 5, ttl: 30d}
   - {at: 20s, fault: isolate, bolts: b3, until: 41s}
-  - {at: 21s, do: enrol, on: b3, hostname: web1.b3.example.com}
+  - {at: 21s, do: enroll, on: b3, hostname: web1.b3.example.com}
   - {at: 40s, do: remove, on: b1, bolt: b3}
   - {at: 2m, do: admit-envoy, on: b2, envoy: web1.b3.example.com}
   - {at: 121s, fault: stop, bolt: b3}

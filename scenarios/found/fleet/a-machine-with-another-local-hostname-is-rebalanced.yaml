@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
   - {at: 1m22s706ms, fault: agent-rename, envoys: web1.b1.example.com, to: as82706-web1.b1.example.com}
   - {at: 1m34s209ms, fault: crash, bolt: b1, until: 3m6s709ms}
   - {at: 1m34s209ms, fault: crash, bolt: b3, until: 3m54s799ms}

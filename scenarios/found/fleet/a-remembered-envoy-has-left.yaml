@@ -7,7 +7,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
   - {at: 33s75ms, fault: keep-image, bolt: b2, as: thief-60236}
   - {at: 33s75ms, do: mark, bolt: b2, as: thief-60236}
   - {at: 1m236ms, fault: thief, bolt: b2, image: thief-60236, as: thief-60236}

@@ -6,7 +6,7 @@ settle: 3m30s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
   - {at: 1m, do: reassign, on: b1, envoy: web2.b3.example.com, from: b3, to: b1}
   - {at: 1m47s851ms, fault: agent-crash-loop, envoys: "*", every: 4s, until: 3m2s}
   - {at: 1m49s83ms, do: reassign, on: b3, envoy: web2.b3.example.com, from: b1, to: b4}

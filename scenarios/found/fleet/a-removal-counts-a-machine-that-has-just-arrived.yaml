@@ -6,7 +6,7 @@ settle: 6m10s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 1, hostname: "web{n}.b3.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 1, hostname: "web{n}.b3.example.com"}
   - {at: 1m, do: reassign, on: b1, envoy: web1.b3.example.com, from: b3, to: b1}
   - {at: 1m19s237ms, do: reassign, on: b2, envoy: web1.b3.example.com, from: b1, to: b4}
   - {at: 1m20s698ms, do: mark, bolt: b4, as: b4-until-80698}

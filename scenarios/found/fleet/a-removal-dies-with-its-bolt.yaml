@@ -6,14 +6,14 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
-  - {at: 32s, do: enrol, on: b3, envoys: 1, hostname: "web{n}.b3.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 1, hostname: "web{n}.b3.example.com"}
   - {at: 59s, do: make-token, on: b3, as: t1x60000, hostnames: t1x60000-*, uses: 1, ttl: 2m}
   - {at: 59s2ms, do: make-token, on: b1, as: t4x60002, hostnames: t4x60002-*, uses: 3, ttl: 2m}
   - {at: 1m2ms, do: backup, bolt: b1, as: at-60002}
-  - {at: 1m354ms, do: enrol-with, enrollment_token: t1x60000, hostname: "t1x60000-3-{n}.b3.example.com", envoys: 2, via: b1}
+  - {at: 1m354ms, do: enroll-with, enrollment_token: t1x60000, hostname: "t1x60000-3-{n}.b3.example.com", envoys: 2, via: b1}
   - {at: 1m850ms, fault: stream-cut, until: 1m29s924ms}
-  - {at: 1m1s52ms, do: enrol-with, enrollment_token: t4x60002, hostname: "t4x60002-6-{n}.b1.example.com", envoys: 2, via: b2}
+  - {at: 1m1s52ms, do: enroll-with, enrollment_token: t4x60002, hostname: "t4x60002-6-{n}.b1.example.com", envoys: 2, via: b2}
   - {at: 1m18s224ms, do: take-out, on: b3, envoy: web1.b3.example.com}
   - {at: 1m19s224ms, do: mark, bolt: b3, as: theft-79224}
   - {at: 1m25s28ms, fault: stream-cut, until: 1m50s268ms}

@@ -6,7 +6,7 @@ settle: 2m26s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
-  - {at: 31s, do: enrol, on: b2, envoys: 3, hostname: "web{n}.b2.example.com", dry_run: first}
+  - {at: 31s, do: enroll, on: b2, envoys: 3, hostname: "web{n}.b2.example.com", dry_run: first}
   - {at: 40s, do: publish, on: b4, says: before the authors}
   - {at: 59s1ms, do: make-token, on: b5, as: t4x60001, hostnames: "*", uses: 5, ttl: 1d, dry_run: first}
   - {at: 59s2ms, do: make-token, on: b3, as: t5x60002, hostnames: "*", uses: 2, ttl: 2m, dry_run: first}

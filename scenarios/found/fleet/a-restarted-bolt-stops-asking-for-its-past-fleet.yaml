@@ -7,7 +7,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 31s, do: enrol, on: b2, envoys: 4, hostname: "web{n}.b2.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 4, hostname: "web{n}.b2.example.com"}
   - {at: 2m31s991ms, fault: one-way, from: b3, to: b2, until: 3m17s606ms}
   - {at: 2m33s588ms, fault: one-way, from: b2, to: b1, until: 2m38s46ms}
   - {at: 2m36s29ms, do: pin, on: b2, hostname: web2.b2.example.com, to: b1, dry_run: first}

@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
   - {at: 40s, do: publish, on: b2, says: before the authors}
   - {at: 1m26s585ms, do: edit, envoys: web2.b1.example.com}
   - {at: 1m32s292ms, fault: keep-image, bolt: b1, as: b1-at-192500}

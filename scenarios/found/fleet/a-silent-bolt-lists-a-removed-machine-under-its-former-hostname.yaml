@@ -8,7 +8,7 @@ steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 15s, do: publish, on: b2, says: one}
-  - {at: 20s, do: enrol, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
+  - {at: 20s, do: enroll, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
   - {at: 30s, do: make-token, on: b2, as: names, hostnames: "*", uses: 5, ttl: 30d}
   - {at: 1m, do: reassign, on: b1, envoy: web1.b1.example.com, from: b1, to: b2}
   - {at: 1m4ms, fault: power-cut, bolt: b1, until: 12m}

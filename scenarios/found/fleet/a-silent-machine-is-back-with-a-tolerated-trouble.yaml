@@ -6,7 +6,7 @@ settle: 5m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com", dry_run: first}
+  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com", dry_run: first}
   - {at: 58s197ms, do: publish-crates, on: b1, says: ports, lines: [{match: web1.b1.example.com, port: 8001, crates: [web]}, {match: web1.b2.example.com, port: 8000, crates: [web]}, {match: "*", port: 8001, crates: [web]}], edition: 1, plan: {waves: [{share: 10%}, {match: [web2.*]}, rest], bake: 15s, tolerate: 50%}, dry_run: first}
   - {at: 1m32s303ms, fault: move, bolts: b1}
   - {at: 1m32s337ms, fault: partition, groups: [[b2], [b1]], until: 4m35s}

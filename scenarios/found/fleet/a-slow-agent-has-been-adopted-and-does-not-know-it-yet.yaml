@@ -6,8 +6,8 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 20s, do: enrol, on: b1, envoys: 8, hostname: "crowd{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 20s, do: enroll, on: b1, envoys: 8, hostname: "crowd{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
   - {at: 1m4s696ms, do: pin, on: b1, hostname: web2.b2.example.com, to: b1}
   - {at: 1m5s761ms, do: rebalance, on: b1, rate: 1, dry_run: first}
   - {at: 1m6s602ms, fault: restart, bolt: b2}

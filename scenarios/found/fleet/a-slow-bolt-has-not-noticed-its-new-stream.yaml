@@ -7,7 +7,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
-  - {at: 20s, do: enrol, on: b1, envoys: 14, hostname: "crowd{n}.b1.example.com"}
+  - {at: 20s, do: enroll, on: b1, envoys: 14, hostname: "crowd{n}.b1.example.com"}
   - {at: 26s23ms, fault: keep-image, bolt: b2, as: b2-at-64115}
   - {at: 59s700ms, do: pin, on: b3, hostname: before60000.example.org, to: b3}
   - {at: 1m, do: mark, bolt: b3, as: b3-until-60000}

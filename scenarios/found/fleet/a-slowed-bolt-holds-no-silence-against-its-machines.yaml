@@ -7,9 +7,9 @@ settle: 3m30s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 20s, do: enrol, on: b1, envoys: 13, hostname: "crowd{n}.b1.example.com", dry_run: first}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com", dry_run: first}
+  - {at: 20s, do: enroll, on: b1, envoys: 13, hostname: "crowd{n}.b1.example.com", dry_run: first}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com", dry_run: first}
   - {at: 1m38s167ms, fault: crash, bolt: b3, until: 1m49s667ms}
   - {at: 1m44s252ms, fault: agent-crash, envoys: "*", until: 2m25s}
   - {at: 1m44s445ms, fault: slow, bolt: b2, speed: 0.01%, until: 2m25s}

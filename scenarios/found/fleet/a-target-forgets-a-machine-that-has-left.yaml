@@ -11,7 +11,7 @@ steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
   - {at: 12s, do: make-token, on: b2, as: group, hostnames: "web-{id}.group.b2.example.com", uses: 1}
-  - {at: 14s, do: enrol-with, enrollment_token: group, hostname: "{id}"}
+  - {at: 14s, do: enroll-with, enrollment_token: group, hostname: "{id}"}
   - {at: 30s, do: drain, on: b2, bolt: b2}
   - {at: 31s, fault: agent-leave, envoys: "web-*"}
   - {at: 1m30s, fault: restart, bolt: b2}

@@ -6,8 +6,8 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com", dry_run: first}
-  - {at: 31s, do: enrol, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com", dry_run: first}
+  - {at: 31s, do: enroll, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
   - {at: 36s, do: publish-crates, on: b1, says: ports, lines: [{match: web1.b1.example.com, port: 8001, crates: [web, checks]}, {match: "*", port: 8001, crates: [web, checks]}], edition: 1, dry_run: first}
   - {at: 1m, fault: power-cut, bolt: b1, until: 1m28s343ms}
   - {at: 1m15s, do: publish-crates, on: b2, says: ports, lines: [{match: web1.b1.example.com, port: 8003, crates: [web, checks]}, {match: "*", port: 8003, crates: [web, checks]}], edition: 3, plan: {waves: [rest], bake: 10s, guard: 5s}, harm: {does: fails, resource: file /etc/site.conf, contains: listen 8003;, after: 5s, envoys: web1.*, shows_in: health site}}

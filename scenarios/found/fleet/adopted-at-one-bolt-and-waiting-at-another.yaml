@@ -6,17 +6,17 @@ settle: 3m6s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
   - {at: 31s503ms, do: pin, on: b3, hostname: before31803.example.org, to: b3, dry_run: first}
   - {at: 31s803ms, fault: keep-image, bolt: b3, as: thief-74281}
   - {at: 31s803ms, do: mark, bolt: b3, as: thief-74281}
-  - {at: 32s, do: enrol, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
-  - {at: 33s, do: enrol, on: b4, envoys: 1, hostname: "web{n}.b4.example.com", dry_run: first}
+  - {at: 32s, do: enroll, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
+  - {at: 33s, do: enroll, on: b4, envoys: 1, hostname: "web{n}.b4.example.com", dry_run: first}
   - {at: 1m, fault: clone, bolt: b3, as: clone-60000}
   - {at: 1m127ms, do: upgrade, on: b4, envoys: "*", named: web2.b3.example.com, signed: under another list}
-  - {at: 1m2s924ms, do: enrol, on: b3, envoys: 4, hostname: "slow62924-{n}.b3.example.com"}
-  - {at: 1m2s924ms, do: enrol, on: b1, envoys: 4, hostname: "slow62924-{n}.b3.example.com"}
+  - {at: 1m2s924ms, do: enroll, on: b3, envoys: 4, hostname: "slow62924-{n}.b3.example.com"}
+  - {at: 1m2s924ms, do: enroll, on: b1, envoys: 4, hostname: "slow62924-{n}.b3.example.com"}
   - {at: 1m5s924ms, do: drain, on: b1, bolt: b3, rate: 1}
   - {at: 1m7s403ms, do: count-envoys, on: b3, policy: 1}
   - {at: 1m7s403ms, do: read-envoys, on: b3, policy: 1, offset: 0, limit: 500, pages: 1}
@@ -28,7 +28,7 @@ steps:
   - {at: 1m18s482ms, do: pin, on: thief-74281, hostname: web1.b1.example.com, to: b3}
   - {at: 1m20s391ms, do: follow-advice}
   - {at: 1m23s285ms, do: make-token, on: b4, as: ahead-83285, hostnames: ahead83285.b4.example.com}
-  - {at: 1m24s285ms, do: enrol-with, enrollment_token: ahead-83285, hostname: ahead83285.b4.example.com, clock: 40d}
+  - {at: 1m24s285ms, do: enroll-with, enrollment_token: ahead-83285, hostname: ahead83285.b4.example.com, clock: 40d}
   - {at: 1m25s842ms, do: upgrade, on: b2, envoys: "*", bolt: b1}
   - {at: 1m30s734ms, fault: power-cut, bolt: clone-60000}
   - {at: 1m31s512ms, do: edit, envoys: "*"}

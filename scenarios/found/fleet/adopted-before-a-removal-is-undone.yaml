@@ -10,7 +10,7 @@ steps:
   - {at: 1s, do: admit, bolts: [b2], by: b1}
   - {at: 1s, do: invite, on: b1, as: for-b3}
   - {at: 2s, do: join, bolt: b3, with: for-b3, retry: 1s}
-  - {at: 32s, do: enrol, on: b3, envoys: 1, hostname: "web{n}.b3.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 1, hostname: "web{n}.b3.example.com"}
   - {at: 1m7s910ms, fault: wipe, bolt: b3}
   - {at: 1m34s403ms, do: join, bolt: b3, with: for-b3, via: b2, retry: 5s}
   - {at: 1m52s770ms, do: mark, bolt: b1, as: b1-until-112770}

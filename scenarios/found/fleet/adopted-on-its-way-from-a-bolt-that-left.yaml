@@ -6,8 +6,8 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 6, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 4, hostname: "web{n}.b2.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 6, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 4, hostname: "web{n}.b2.example.com"}
   - {at: 1m24s813ms, do: read-runs, on: b1, number: 1, limit: 2, pages: 12, via: [b3, b3]}
   - {at: 1m24s813ms, do: read-failures, on: b3}
   - {at: 1m24s813ms, do: show-run, on: b3, machine: web4.b2.example.com, number: 6}

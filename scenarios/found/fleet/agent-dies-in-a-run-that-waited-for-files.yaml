@@ -4,7 +4,7 @@ seed: 34491
 bolts: {count: 4, tier1: 5s, tier2: 60s, checkin: 10s, multicast: false, each: {b1: {standalone: true}}}
 settle: 2m50s
 steps:
-  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
   - {at: 1m45s61ms, do: invite, on: b1, as: queued-105061}
   - {at: 1m45s412ms, fault: crash-at-effect, bolt: b1, number: 25, until: 2m33s589ms}
   - {at: 1m46s61ms, fault: disk-slow, bolt: b1, by: 200ms, until: 1m47s61ms}

@@ -7,11 +7,11 @@ settle: 3m30s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
-  - {at: 32s, do: enrol, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
-  - {at: 33s, do: enrol, on: b4, envoys: 3, hostname: "web{n}.b4.example.com"}
-  - {at: 34s, do: enrol, on: b5, envoys: 2, hostname: "web{n}.b5.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
+  - {at: 33s, do: enroll, on: b4, envoys: 3, hostname: "web{n}.b4.example.com"}
+  - {at: 34s, do: enroll, on: b5, envoys: 2, hostname: "web{n}.b5.example.com"}
   - {at: 50s, do: publish, on: b4, says: to be read}
   - {at: 1m, fault: disk-read-only, bolt: b1, until: 1m1s}
   - {at: 1m1ms, do: pin, on: b1, hostname: unwritten-60000.example.com, to: b1}
@@ -24,7 +24,7 @@ steps:
   - {at: 1m8s934ms, fault: isolate, bolts: b5, until: 1m11s197ms}
   - {at: 1m8s979ms, fault: bridge, groups: [[b1], [b2, b3, b4, b5]], by: b5, until: 1m37s295ms}
   - {at: 1m13s756ms, do: make-token, on: b1, as: ahead-73756, hostnames: ahead73756.b1.example.com}
-  - {at: 1m14s756ms, do: enrol-with, enrollment_token: ahead-73756, hostname: ahead73756.b1.example.com, clock: 40d}
+  - {at: 1m14s756ms, do: enroll-with, enrollment_token: ahead-73756, hostname: ahead73756.b1.example.com, clock: 40d}
   - {at: 1m26s805ms, fault: disk-full, bolt: b4, until: 1m27s805ms}
   - {at: 1m26s806ms, do: pin, on: b4, hostname: unwritten-86805.example.com, to: b4}
   - {at: 1m26s905ms, do: make-token, on: b4, as: unwritten-86805, hostnames: "*", dry_run: first}

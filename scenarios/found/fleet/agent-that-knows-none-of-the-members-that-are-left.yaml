@@ -5,14 +5,14 @@ bolts: {count: 6, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
-  - {at: 32s, do: enrol, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
-  - {at: 33s, do: enrol, on: b4, envoys: 1, hostname: "web{n}.b4.example.com"}
-  - {at: 34s, do: enrol, on: b5, envoys: 3, hostname: "web{n}.b5.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
+  - {at: 33s, do: enroll, on: b4, envoys: 1, hostname: "web{n}.b4.example.com"}
+  - {at: 34s, do: enroll, on: b5, envoys: 3, hostname: "web{n}.b5.example.com"}
   - {at: 1m, do: drain, on: b4, bolt: b2}
   - {at: 1m994ms, fault: isolate, bolts: b5, until: 2m28s435ms}
-  - {at: 1m21s994ms, do: enrol, on: b4, envoys: 1, hostname: "at81994-{n}.b3.example.com"}
+  - {at: 1m21s994ms, do: enroll, on: b4, envoys: 1, hostname: "at81994-{n}.b3.example.com"}
   - {at: 1m30s233ms, do: takeover, on: b3, bolt: b5}
   - {at: 1m31s994ms, do: remove, on: b3, bolt: b1}
   - {at: 1m32s920ms, fault: crash-at-effect, bolt: b3, number: 38, until: 1m48s124ms}
@@ -23,7 +23,7 @@ steps:
   - {at: 2m30s417ms, fault: power-cut, bolt: b3}
   - {at: 2m41s920ms, fault: agent-old-image, envoys: "*.b4.example.com", copy: agents-at-161920}
   - {at: 2m53s707ms, do: leave, bolt: b2}
-  - {at: 3m46s920ms, do: enrol, on: b5, envoys: 2, hostname: "at226920-{n}.b4.example.com"}
+  - {at: 3m46s920ms, do: enroll, on: b5, envoys: 2, hostname: "at226920-{n}.b4.example.com"}
   - {at: 3m48s389ms, fault: isolate, bolts: b4, until: 4m30s202ms}
   - {at: 3m51s683ms, fault: resource-fails, envoys: "*", resource: file /etc/scenario, until: 5m3s}
   - {at: 4m6s683ms, fault: stop, bolt: b4, until: 4m25s591ms}
@@ -36,7 +36,7 @@ steps:
   - {at: 4m37s619ms, do: remove, on: b5, bolt: b4}
   - {at: 4m38s585ms, do: compare-answers, on: b6, source: local}
   - {at: 4m39s461ms, fault: partition, groups: [[b3, b6], [b1, b2, b4, b5]], until: 5m3s}
-  - {at: 4m40s485ms, do: enrol, on: b6, envoys: 1, hostname: "at280485-{n}.b6.example.com"}
+  - {at: 4m40s485ms, do: enroll, on: b6, envoys: 1, hostname: "at280485-{n}.b6.example.com"}
   - {at: 4m49s627ms, fault: stop, bolt: b4}
   - {at: 5m3s, do: takeover, on: b6, bolt: b5}
   - {at: 5m33s, do: leave, bolt: b2}

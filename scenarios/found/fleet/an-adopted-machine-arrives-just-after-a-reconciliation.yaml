@@ -7,33 +7,33 @@ settle: 3m30s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 20s, do: enrol, on: b1, envoys: 15, hostname: "crowd{n}.b1.example.com"}
-  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
-  - {at: 32s, do: enrol, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
+  - {at: 20s, do: enroll, on: b1, envoys: 15, hostname: "crowd{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
   - {at: 50s, do: publish, on: b2, says: to be read}
   - {at: 59s, do: make-token, on: b1, as: t1x60000, hostnames: t1x60000-*, uses: 1, ttl: 1m}
   - {at: 59s1ms, do: make-token, on: b3, as: t4x60001, hostnames: t4x60001-*, uses: 3, ttl: 1d}
   - {at: 59s2ms, do: make-token, on: b2, as: t7x60002, hostnames: t7x60002-*, uses: 2, ttl: 30d}
-  - {at: 1m, do: enrol-with, enrollment_token: t1x60000, hostname: "t1x60000-2-{n}.b3.example.com", envoys: 2, via: b2}
+  - {at: 1m, do: enroll-with, enrollment_token: t1x60000, hostname: "t1x60000-2-{n}.b3.example.com", envoys: 2, via: b2}
   - {at: 1m, do: where, on: b3, hostname: crowd12.b1.example.com}
   - {at: 1m, do: explain-route, on: b3, hostname: crowd12.b1.example.com}
   - {at: 1m, do: list-pins, on: b3}
   - {at: 1m1ms, do: backup, bolt: b3, as: at-60001}
-  - {at: 1m2ms, do: enrol-with, enrollment_token: t7x60002, hostname: "t7x60002-8-{n}.b2.example.com", envoys: 3, via: b1}
+  - {at: 1m2ms, do: enroll-with, enrollment_token: t7x60002, hostname: "t7x60002-8-{n}.b2.example.com", envoys: 3, via: b1}
   - {at: 1m36ms, fault: agent-restart, envoys: "*"}
   - {at: 1m36ms, fault: restart, bolt: b1}
-  - {at: 1m324ms, do: enrol-with, enrollment_token: t1x60000, hostname: "t1x60000-3-{n}.b1.example.com", envoys: 2, via: b1}
+  - {at: 1m324ms, do: enroll-with, enrollment_token: t1x60000, hostname: "t1x60000-3-{n}.b1.example.com", envoys: 2, via: b1}
   - {at: 1m481ms, do: take-out, on: b3, envoy: web1.b3.example.com, replace: false, by_key: false}
-  - {at: 1m1s150ms, do: enrol-with, enrollment_token: t4x60001, hostname: "t4x60001-5-{n}.b1.example.com", envoys: 3, via: b1}
-  - {at: 1m2s345ms, do: enrol-with, enrollment_token: t7x60002, hostname: "t7x60002-9-{n}.b2.example.com", envoys: 1, via: b2}
+  - {at: 1m1s150ms, do: enroll-with, enrollment_token: t4x60001, hostname: "t4x60001-5-{n}.b1.example.com", envoys: 3, via: b1}
+  - {at: 1m2s345ms, do: enroll-with, enrollment_token: t7x60002, hostname: "t7x60002-9-{n}.b2.example.com", envoys: 1, via: b2}
   - {at: 1m21s207ms, fault: pause, bolt: b2, until: 1m40s423ms}
   - {at: 1m25s732ms, do: restore, bolt: b3, backup: at-60001, keep_config: false}
-  - {at: 1m25s734ms, do: enrol-with, enrollment_token: t4x60001, hostname: "other-6-{n}.b3.example.com", envoys: 1, via: b1}
+  - {at: 1m25s734ms, do: enroll-with, enrollment_token: t4x60001, hostname: "other-6-{n}.b3.example.com", envoys: 1, via: b1}
   - {at: 1m34s234ms, do: show-envoy, on: b3, machine: crowd8.b1.example.com, source: local}
   - {at: 1m34s234ms, do: read-journal, on: b2, actor: some-viewer, limit: 200, pages: 12}
   - {at: 1m34s234ms, do: verify-journals, on: b1}
-  - {at: 1m45s892ms, do: enrol-with, enrollment_token: t4x60001, hostname: "t4x60001-10-{n}.b3.example.com", envoys: 2, via: b1}
+  - {at: 1m45s892ms, do: enroll-with, enrollment_token: t4x60001, hostname: "t4x60001-10-{n}.b3.example.com", envoys: 2, via: b1}
   - {at: 1m55s972ms, fault: restart, bolt: b1}
   - {at: 1m56s642ms, fault: agent-restart, envoys: "*"}
   - {at: 1m56s642ms, fault: restart, bolt: b1}
@@ -42,9 +42,9 @@ steps:
   - {at: 1m59s391ms, do: read-journal, on: b3, result: partial, limit: 10, pages: 12, via: [b1, b3]}
   - {at: 2m665ms, do: make-token, on: b1, as: t11x121665, hostnames: web2.b1.example.com, uses: 2, ttl: 2m}
   - {at: 2m917ms, do: make-token, on: b2, as: t12x121917, hostnames: crowd2.b1.example.com, uses: 1, ttl: 1d}
-  - {at: 2m1s667ms, do: enrol-with, enrollment_token: t11x121665, hostname: web2.b1.example.com, via: b3, reinstalled: false}
+  - {at: 2m1s667ms, do: enroll-with, enrollment_token: t11x121665, hostname: web2.b1.example.com, via: b3, reinstalled: false}
   - {at: 2m1s917ms, do: take-out, on: b2, envoy: crowd2.b1.example.com, replace: true, by_key: false}
-  - {at: 2m1s926ms, do: enrol-with, enrollment_token: t12x121917, hostname: crowd2.b1.example.com, via: b3, reinstalled: false}
+  - {at: 2m1s926ms, do: enroll-with, enrollment_token: t12x121917, hostname: crowd2.b1.example.com, via: b3, reinstalled: false}
   - {at: 2m22s555ms, do: explain-license, on: b2}
   - {at: 2m26s318ms, fault: isolate, bolts: b1, until: 3m48s702ms}
   - {at: 2m27s489ms, fault: agent-restart, envoys: "*"}
@@ -79,7 +79,7 @@ steps:
   - {at: 4m18s727ms, do: push, on: b3, envoys: "*"}
   - {at: 4m19s374ms, fault: lost-answer, envoys: "*", says: same, until: 4m34s192ms}
   - {at: 4m19s374ms, fault: agent-restart, envoys: crowd11.b1.example.com}
-  - {at: 4m26s174ms, do: enrol, on: b3, envoys: 4, hostname: "slow266174-{n}.b3.example.com"}
+  - {at: 4m26s174ms, do: enroll, on: b3, envoys: 4, hostname: "slow266174-{n}.b3.example.com"}
   - {at: 4m26s694ms, fault: pause, bolt: b3, until: 5m17s585ms}
   - {at: 4m29s174ms, do: drain, on: b2, bolt: b3, rate: 1}
   - {at: 4m30s986ms, do: drain-order, on: b2, bolt: b3, order: pause}

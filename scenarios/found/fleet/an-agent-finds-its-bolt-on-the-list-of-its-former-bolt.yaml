@@ -8,20 +8,20 @@ settle: 2m26s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
-  - {at: 31s, do: enrol, on: b2, envoys: 7, hostname: "web{n}.b2.example.com"}
-  - {at: 32s, do: enrol, on: b3, envoys: 8, hostname: "web{n}.b3.example.com", dry_run: first}
-  - {at: 33s, do: enrol, on: b4, envoys: 7, hostname: "web{n}.b4.example.com", dry_run: first}
+  - {at: 31s, do: enroll, on: b2, envoys: 7, hostname: "web{n}.b2.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 8, hostname: "web{n}.b3.example.com", dry_run: first}
+  - {at: 33s, do: enroll, on: b4, envoys: 7, hostname: "web{n}.b4.example.com", dry_run: first}
   - {at: 59s700ms, do: pin, on: b3, hostname: before60000.example.org, to: b3, dry_run: first}
   - {at: 1m, do: mark, bolt: b3, as: theft-60000}
-  - {at: 1m600ms, do: enrol, on: b5, hostname: web6.b2.example.com, dry_run: first}
+  - {at: 1m600ms, do: enroll, on: b5, hostname: web6.b2.example.com, dry_run: first}
   - {at: 1m1s3ms, do: remove, on: b5, bolt: b3, recovery: true, dry_run: first}
   - {at: 1m1s503ms, fault: power-cut, bolt: b3}
   - {at: 1m2s3ms, do: undo-removals, on: b5, bolt: b3, cut: theft-60000, within: 36500d, dry_run: first}
   - {at: 1m20s387ms, do: make-token, on: b2, as: t11x81387, hostnames: t11x81387-*, uses: 5, ttl: 2m}
   - {at: 1m21s451ms, fault: clone, bolt: b2, as: clone-81451}
   - {at: 1m21s962ms, fault: clone, bolt: b4, as: clone-81962}
-  - {at: 1m47s632ms, do: enrol-with, enrollment_token: t11x81387, hostname: "t11x81387-13-{n}.b2.example.com", envoys: 1, via: b1}
-  - {at: 1m57s471ms, do: enrol, on: b4, hostname: web3.b5.example.com, dry_run: first}
+  - {at: 1m47s632ms, do: enroll-with, enrollment_token: t11x81387, hostname: "t11x81387-13-{n}.b2.example.com", envoys: 1, via: b1}
+  - {at: 1m57s471ms, do: enroll, on: b4, hostname: web3.b5.example.com, dry_run: first}
   - {at: 2m2s703ms, fault: partition, groups: [[b1, b2], [b3, b4, b5]], until: 3m23s279ms}
   - {at: 2m20s194ms, do: remove, on: b1, bolt: b4, recovery: true, dry_run: first}
   - {at: 2m23s567ms, do: drain-order, on: b5, bolt: b2, order: resume, dry_run: first}

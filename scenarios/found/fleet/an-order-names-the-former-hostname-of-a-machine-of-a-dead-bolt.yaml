@@ -8,7 +8,7 @@ steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 15s, do: publish, on: b2, says: one}
-  - {at: 20s, do: enrol, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
+  - {at: 20s, do: enroll, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
   - {at: 30s, do: make-token, on: b2, as: names, hostnames: "*", uses: 5, ttl: 30d}
   - {at: 50s, fault: power-cut, bolt: b1}
   - {at: 80s, do: takeover, on: b2, bolt: b1}
@@ -19,7 +19,7 @@ steps:
   - {at: 250s, do: reassign, on: b2, envoy: db1.b2.example.com, from: b2, to: b3}
   - {at: 280s, id: hold-moving, do: hold, on: b3, envoy: web1.b1.example.com}
   - {at: 5m, do: pin, on: b3, hostname: web1.b1.example.com, to: b3}
-  - {at: 310s, do: enrol, on: b3, hostname: web1.b1.example.com}
+  - {at: 310s, do: enroll, on: b3, hostname: web1.b1.example.com}
   - {at: 6m, id: where, do: where, on: b3, hostname: web1.b1.example.com}
   - {at: 6m, id: remove, do: take-out, on: b3, envoy: web1.b1.example.com}
 expect:

@@ -6,8 +6,8 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 5, hostname: "web{n}.b2.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 5, hostname: "web{n}.b2.example.com"}
   - {at: 50s, do: publish, on: b1, says: to be read}
   - {at: 1m506ms, do: publish, on: b1, says: bad at 1m506ms, harm: {does: cuts-off, after: 0s, envoys: "*"}}
   - {at: 1m1s37ms, fault: power-cut, bolt: b2, until: 1m6s359ms}

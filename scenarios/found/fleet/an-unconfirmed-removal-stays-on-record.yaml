@@ -9,7 +9,7 @@ steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
   - {at: 12s, do: make-token, on: b1, as: group, hostnames: "web-{id}.group.b1.example.com", uses: 1}
-  - {at: 14s, do: enrol-with, enrollment_token: group, hostname: "{id}"}
+  - {at: 14s, do: enroll-with, enrollment_token: group, hostname: "{id}"}
   - {at: 1m15s876ms, fault: crash, bolt: b2, until: 1m19s703ms}
   - {at: 1m18s842ms, do: take-out, on: b1, envoy: "web-{id}.group.b1.example.com"}
   - {at: 1m19s603ms, fault: power-cut, bolt: b1, until: 1m30s926ms}

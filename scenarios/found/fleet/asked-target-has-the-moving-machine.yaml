@@ -6,8 +6,8 @@ settle: 1m
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
   - {at: 50s, do: publish, on: b1, says: to be read}
   - {at: 1m, fault: crash-at-effect, bolt: b1, number: 2, until: 1m6s463ms}
   - {at: 1m, do: reassign, on: b2, envoy: web1.b2.example.com, from: b2, to: b1}

@@ -4,7 +4,7 @@ catches: drain-forgets-followers
 seed: 1
 bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b1: {standalone: true}}}
 steps:
-  - {at: 10s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
   - {at: 30s, fault: lost-answer, envoys: "*", says: placed, until: 120s}
   - {at: 35s, do: grow, bolt: b1}
   - {at: 36s, do: found, on: b1}

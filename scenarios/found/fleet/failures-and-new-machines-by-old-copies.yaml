@@ -5,7 +5,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: b2, by: b1}
   - {at: 20s, do: publish, on: b1, says: one}
-  - {at: 660s, do: enrol, on: b2, hostname: web1.b2.example.com}
+  - {at: 660s, do: enroll, on: b2, hostname: web1.b2.example.com}
   - {at: 665s, id: shown, do: show-envoy, on: b1, machine: web1.b2.example.com}
   - {at: 670s, fault: resource-fails, envoys: "*", resource: file /etc/scenario}
   - {at: 700s, do: read-failures, on: b1}

@@ -6,7 +6,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 8s, do: make-token, on: b1, as: web, hostnames: "{id}.web.b3.example.com", uses: 3}
-  - {at: 10s, do: enrol-with, enrollment_token: web, envoys: 3, hostname: "{id}"}
+  - {at: 10s, do: enroll-with, enrollment_token: web, envoys: 3, hostname: "{id}"}
   - {at: 40s, fault: agent-crash, envoys: "*"}
   - {at: 45s, do: leave, bolt: b3, successor: b4}
   - {at: 5m, do: remove, on: b1, bolt: b3, recovery: true}

@@ -6,8 +6,8 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
-  - {at: 1m, do: enrol, on: b3, envoys: 4, hostname: "slow60000-{n}.b3.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 1m, do: enroll, on: b3, envoys: 4, hostname: "slow60000-{n}.b3.example.com"}
   - {at: 1m3s, do: drain, on: b3, bolt: b3, rate: 1}
   - {at: 1m4s489ms, do: drain-order, on: b3, bolt: b3, order: pause}
   - {at: 1m4s689ms, fault: restart, bolt: b3}
@@ -15,7 +15,7 @@ steps:
   - {at: 1m9s940ms, do: drain-order, on: b3, bolt: b3, order: resume, dry_run: first}
   - {at: 1m10s233ms, fault: crash, bolt: b3, until: 1m14s87ms}
   - {at: 1m11s726ms, fault: agent-crash, envoys: "*", until: 3m34s}
-  - {at: 1m39s514ms, do: enrol, on: b1, envoys: 4, hostname: "slow99514-{n}.b1.example.com"}
+  - {at: 1m39s514ms, do: enroll, on: b1, envoys: 4, hostname: "slow99514-{n}.b1.example.com"}
   - {at: 1m42s514ms, do: drain, on: b1, bolt: b1, rate: 1}
   - {at: 1m42s827ms, do: drain-order, on: b1, bolt: b1, order: cancel}
   - {at: 1m46s514ms, do: drain-status, on: b1, bolt: b1}

@@ -5,7 +5,7 @@ bolts: {count: 2, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}
-  - {at: 10s, do: enrol, on: b1, hostname: web1.b1.example.com}
+  - {at: 10s, do: enroll, on: b1, hostname: web1.b1.example.com}
   - {at: 29s, fault: disk-slow, bolt: b2, by: 300ms, until: 32s}
   - {at: 30s, id: move, do: reassign, on: b1, envoy: web1.b1.example.com, from: b1, to: b2}
   - {at: 30100ms, fault: disk-full, bolt: b1, until: 35s}

@@ -8,8 +8,8 @@ settle: 2m26s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com", dry_run: first}
-  - {at: 31s, do: enrol, on: b1, envoys: 1, hostname: "db{n}.b1.example.com", beside: b2}
+  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com", dry_run: first}
+  - {at: 31s, do: enroll, on: b1, envoys: 1, hostname: "db{n}.b1.example.com", beside: b2}
   - {at: 1m295ms, fault: power-cut, bolt: b1, until: 1m32s828ms}
   - {at: 1m23s343ms, fault: partition, groups: [[b1], [b2]], until: 3m46s}
   - {at: 4m11s, do: return, on: b1, bolt: b1}

@@ -7,9 +7,9 @@ settle: 1m
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}
-  - {at: 30s, do: enrol, on: b1, hostname: web1.b1.example.com}
+  - {at: 30s, do: enroll, on: b1, hostname: web1.b1.example.com}
   - {at: 70s, do: pin, on: b2, hostname: web1.b1.example.com, to: b2}
-  - {at: 71s, do: enrol, on: b2, hostname: web1.b1.example.com}
+  - {at: 71s, do: enroll, on: b2, hostname: web1.b1.example.com}
 expect:
   - {never: {on: b2, serves: 1}}
   - {finally: {on: b1, serves: 1}}

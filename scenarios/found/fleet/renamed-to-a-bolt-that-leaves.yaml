@@ -6,11 +6,11 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 31s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
-  - {at: 32s, do: enrol, on: b3, envoys: 2, hostname: "web{n}.b3.example.com", dry_run: first}
+  - {at: 31s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 2, hostname: "web{n}.b3.example.com", dry_run: first}
   - {at: 59s, do: make-token, on: b3, as: t1x60000, hostnames: t1x60000-*, uses: 3, ttl: 1d, dry_run: first}
   - {at: 59s1ms, do: make-token, on: b1, as: t4x60001, hostnames: "*", uses: 2, ttl: 1d}
-  - {at: 1m, do: enrol-with, enrollment_token: t1x60000, hostname: "t1x60000-2-{n}.b3.example.com", envoys: 3}
+  - {at: 1m, do: enroll-with, enrollment_token: t1x60000, hostname: "t1x60000-2-{n}.b3.example.com", envoys: 3}
   - {at: 1m, do: leave, bolt: b2, successor: b4, dry_run: first}
   - {at: 1m1ms, do: rename-with, enrollment_token: t4x60001, envoys: web1.b3.example.com, hostname: t4x60001-renamed.b2.example.com}
   - {at: 2m15s, do: admit, bolts: b4, by: b3}

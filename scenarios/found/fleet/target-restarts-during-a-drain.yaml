@@ -6,9 +6,9 @@ settle: 1m
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
-  - {at: 32s, do: enrol, on: b3, envoys: 3, hostname: "web{n}.b3.example.com", dry_run: first}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 3, hostname: "web{n}.b3.example.com", dry_run: first}
   - {at: 1m, do: reassign, on: b4, envoy: web1.b3.example.com, from: b3, to: b4}
   - {at: 1m354ms, fault: power-cut, bolt: b3, until: 1m33s}
   - {at: 1m894ms, do: drain, on: b4, bolt: b1, rate: 2}

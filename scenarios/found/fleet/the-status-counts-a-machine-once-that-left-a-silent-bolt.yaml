@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 31s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com", dry_run: first}
+  - {at: 31s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com", dry_run: first}
   - {at: 1m1s144ms, do: publish-crates, on: b4, says: at 1m1s144ms, lines: [{match: web2.*, crates: [assets]}], without: [file /etc/motd, directory /opt/base, cron backup], edition: 21}
   - {at: 1m1s500ms, fault: stop, bolt: b2, until: 1m2s500ms}
   - {at: 1m20s170ms, fault: crash-at-effect, bolt: b4, number: 4, until: 1m24s987ms}

@@ -7,8 +7,8 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com", dry_run: first}
-  - {at: 31s, do: enrol, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com", dry_run: first}
+  - {at: 31s, do: enroll, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
   - {at: 45s, do: install-servers, bolts: [b1, b2, b3, b4], version: 0.9.1}
   - {at: 50s, do: install-agents, envoys: "*", version: 0.2.0}
   - {at: 1m, do: upgrade, on: b3, envoys: "*", named: web1.b4.example.com, signed: rightly, dry_run: first}

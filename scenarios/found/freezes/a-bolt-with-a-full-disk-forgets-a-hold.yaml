@@ -7,7 +7,7 @@ settle: 2m30s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
   - {at: 36s, do: publish-crates, on: b1, says: ports, lines: [{match: web2.b1.example.com, port: 8001, crates: [web]}, {match: web1.b1.example.com, port: 8001, crates: [web]}, {match: "*", port: 8001, crates: [web]}], edition: 1}
   - {at: 48s, do: freeze, on: b1, pattern: web1.*}
   - {at: 58s831ms, do: publish-crates, on: b1, says: ports, lines: [{match: web2.b1.example.com, port: 8001, crates: [web]}, {match: web1.b1.example.com, port: 8002, crates: [web]}, {match: "*", port: 8002, crates: [web]}], edition: 2, plan: {waves: [{canaries: 2}, {share: 25%}, {match: [none.*]}, rest]}, confirm: 300ms}

@@ -7,7 +7,7 @@ settle: 2m42s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 1, hostname: "web{n}.b3.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 1, hostname: "web{n}.b3.example.com"}
   - {at: 1m39s627ms, fault: partition, groups: [[b3], [b1, b2]], until: 2m23s660ms}
   - {at: 2m6s119ms, fault: agent-crash, envoys: "*", until: 2m30s}
   - {at: 2m6s364ms, do: freeze, on: b1, pattern: "*", dry_run: first}

@@ -4,7 +4,7 @@ bolts: {count: 3, tier1: 5s, checkin: 10s, each: {b3: {accept: [b1]}}}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 10s, do: enrol, on: [b1, b3], envoys: 2, hostname: "web{n}.{name}.example.com"}
+  - {at: 10s, do: enroll, on: [b1, b3], envoys: 2, hostname: "web{n}.{name}.example.com"}
   - {at: 20s, do: publish, on: b1, says: old}
   - {at: 40s, do: freeze, on: b1}
   - {at: 50s, do: unfreeze, on: b2}

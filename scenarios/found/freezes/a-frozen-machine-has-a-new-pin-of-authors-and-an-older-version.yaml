@@ -7,7 +7,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com", dry_run: first}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com", dry_run: first}
   - {at: 40s, do: publish, on: b1, says: before the authors}
   - {at: 45s, do: set-authors, on: b1, keys: [anna, anna-2, bob, dan, erin], need: 3, dry_run: first}
   - {at: 1m23s853ms, do: publish-crates, on: b3, says: ports, lines: [{match: web1.b1.example.com, port: 8002, crates: [web]}, {match: db1.b1.example.com, port: 8002, crates: [web]}, {match: web1.b4.example.com, port: 8002, crates: [web]}, {match: "*", port: 8002, crates: [web]}], edition: 2, plan: {waves: [{match: [web1.*]}, {share: 25%, bake: 32s}, rest]}, dry_run: first}

@@ -6,7 +6,7 @@ settle: 3m
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 10s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
   - {at: 20s, do: publish-crates, on: b1, says: old, lines: [{match: "*", port: 8001, crates: [web, checks]}]}
   - {at: 40s, do: set-authors, on: b1, keys: [anna, bob], need: 1}
   - {at: 80s, do: publish-crates, on: b1, says: new, lines: [{match: "*", port: 8002, crates: [web, checks]}], plan: {waves: [{match: [web2.b1.example.com]}, rest]}}

@@ -11,7 +11,7 @@ steps:
   - {at: 47s500ms, do: publish-crates, on: b2, says: at 40s edited, lines: [{match: "*.b4.example.com", crates: []}, {match: web1.*, crates: [accounts], port: 82}, {match: web1.b1.example.com, crates: [web]}, {match: "*", crates: [base, assets]}], without: [], edition: 5, stacks: checked}
   - {at: 1m34ms, do: freeze, on: b1, pattern: frozen*, for: 50s, dry_run: first}
   - {at: 1m2s34ms, do: publish-crates, on: b2, says: at 1m34ms, lines: [{match: "*.b2.example.com", crates: [base, web, tools, accounts, db]}, {match: "*", crates: [web, accounts, db]}], without: ["line /etc/db.conf: pass", "symlink /opt/port-{{ port }}", "line /etc/db.conf: pass"], edition: 3, dry_run: first}
-  - {at: 1m9s34ms, do: enrol, on: b1, hostname: frozen60034.b1.example.com}
+  - {at: 1m9s34ms, do: enroll, on: b1, hostname: frozen60034.b1.example.com}
 expect:
   - {at: 90s, expect: {version: 1, envoys: "frozen*", exactly: 1}}
   - {at: 200s, expect: {version: 2, envoys: "frozen*", exactly: 1}}

@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
-  - {at: 33s, do: enrol, on: b4, envoys: 1, hostname: "web{n}.b4.example.com"}
+  - {at: 33s, do: enroll, on: b4, envoys: 1, hostname: "web{n}.b4.example.com"}
   - {at: 1m, do: freeze, on: b2, pattern: web1.*, for: 40s, dry_run: first}
   - {at: 3m21s850ms, do: publish-crates, on: b5, says: ports, lines: [{match: web2.b3.example.com, port: 8002, crates: [web]}, {match: web2.b2.example.com, port: 8001, crates: [web]}, {match: web1.b1.example.com, port: 8002, crates: [web]}, {match: "*", port: 8003, crates: [web, assets]}], edition: 3, plan: {waves: [{canaries: 1}, rest]}}
   - {at: 4m31s, do: repair, activate: true}

@@ -9,6 +9,6 @@ steps:
   - {at: 1s, do: admit, bolts: [b2], by: b1}
   - {at: 20s, fault: partition, groups: [[b1, b3], [b2]], until: 1m30s}
   - {at: 25s, do: admit, bolts: [b3], by: b1}
-  - {at: 40s, do: enrol, on: b3, envoys: 1, hostname: "web{n}.b3.example.com"}
+  - {at: 40s, do: enroll, on: b3, envoys: 1, hostname: "web{n}.b3.example.com"}
   - {at: 50s, do: vigo-hold, envoys: "*", for: 1h}
   - {at: 1m29s, fault: disk-slow, bolt: b2, by: 15s, until: 2m}

@@ -7,7 +7,7 @@ settle: 5m
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
   - {at: 40s, do: publish, on: b1, says: old}
   - {at: 60s, do: publish, on: b1, says: new, staged: true}
   - {at: 62s, do: freeze, on: b1, pattern: web2.*, for: 6m}

@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 31s, do: enrol, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
   - {at: 1m, fault: crash, bolt: b2, until: 1m1s}
   - {at: 1m, do: tamper-journal, bolt: b2, how: forge, entry: 0}
   - {at: 1m38s585ms, fault: crash, bolt: b3, until: 1m56s85ms}

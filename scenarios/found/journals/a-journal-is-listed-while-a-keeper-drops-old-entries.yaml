@@ -7,7 +7,7 @@ settle: 2m26s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 31s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
   - {at: 37s239ms, do: pin, on: b1, hostname: before37539.example.org, to: b1}
   - {at: 37s539ms, fault: keep-image, bolt: b1, as: thief-60000}
   - {at: 1m, do: publish-crates, on: b2, says: at 1m, lines: [{match: web1.*, crates: [team], port: 81}, {match: db*, crates: [web, accounts, team], port: 82}, {match: web2.b1.example.com, crates: [web, assets, team], port: 81}, {match: "*", crates: [team], port: 82}], without: [], edition: 3}

@@ -8,9 +8,9 @@ steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
   - {at: 1m1s629ms, do: make-token, on: b3, as: t5x62629, hostnames: t5x62629-*, uses: 3, ttl: 30d, dry_run: first}
-  - {at: 1m2s629ms, do: enrol-with, enrollment_token: t5x62629, hostname: "t5x62629-6-{n}.b4.example.com", envoys: 2, via: b1}
+  - {at: 1m2s629ms, do: enroll-with, enrollment_token: t5x62629, hostname: "t5x62629-6-{n}.b4.example.com", envoys: 2, via: b1}
   - {at: 1m18s215ms, fault: isolate, bolts: b4, until: 2m30s52ms}
-  - {at: 1m20s587ms, do: enrol-with, enrollment_token: t5x62629, hostname: "t5x62629-7-{n}.b4.example.com", envoys: 1, via: b3}
+  - {at: 1m20s587ms, do: enroll-with, enrollment_token: t5x62629, hostname: "t5x62629-7-{n}.b4.example.com", envoys: 1, via: b3}
   - {at: 1m20s665ms, do: take-out, on: b4, envoy: t5x62629-6-1.b4.example.com, dry_run: first}
   - {at: 1m21s165ms, fault: power-cut, bolt: b4, until: 2m30s52ms}
   - {at: 1m37s845ms, do: takeover, on: b1, bolt: b4}
@@ -18,7 +18,7 @@ steps:
   - {at: 2m45s656ms, do: rebalance, on: b1, dry_run: first}
   - {at: 3m9s828ms, fault: isolate, bolts: b4, until: 3m13s828ms}
   - {at: 3m9s844ms, fault: stream-cut, until: 3m27s}
-  - {at: 3m9s928ms, do: enrol, on: b4, hostname: stranger189828.b4.example.com, dry_run: first}
+  - {at: 3m9s928ms, do: enroll, on: b4, hostname: stranger189828.b4.example.com, dry_run: first}
   - {at: 3m12s828ms, fault: power-cut, bolt: b4}
   - {at: 3m14s828ms, do: remove, on: b1, bolt: b4, recovery: true}
   - {at: 3m57s, do: remove, on: b1, bolt: b4, recovery: true, dry_run: first}

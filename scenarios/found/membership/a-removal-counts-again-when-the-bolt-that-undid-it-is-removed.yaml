@@ -9,7 +9,7 @@ steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
   - {at: 26s181ms, fault: keep-image, bolt: b2, as: b2-at-129496}
-  - {at: 31s, do: enrol, on: b2, envoys: 7, hostname: "web{n}.b2.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 7, hostname: "web{n}.b2.example.com"}
   - {at: 59s700ms, do: pin, on: b4, hostname: before60000.example.org, to: b4, dry_run: first}
   - {at: 1m, do: mark, bolt: b4, as: theft-60000}
   - {at: 1m100ms, do: take-out, on: b4, envoy: web4.b2.example.com, dry_run: first}

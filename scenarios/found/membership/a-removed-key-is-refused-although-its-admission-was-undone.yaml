@@ -10,7 +10,7 @@ steps:
   - {at: 1m14ms, do: admit, bolts: b5, by: b4}
   - {at: 1m4s207ms, fault: swizzle, bolts: [b1, b2, b4, b5], until: 2m5s268ms}
   - {at: 1m6s720ms, do: admit, bolts: b4, by: b2}
-  - {at: 1m20s248ms, do: enrol, on: b5, hostname: stranger80148.b5.example.com}
+  - {at: 1m20s248ms, do: enroll, on: b5, hostname: stranger80148.b5.example.com}
   - {at: 1m20s375ms, do: remove, on: b1, bolt: b4}
   - {at: 1m25s148ms, do: remove, on: b2, bolt: b5, recovery: true}
   - {at: 3m35s, fault: heal}

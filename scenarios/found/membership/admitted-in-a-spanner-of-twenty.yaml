@@ -7,7 +7,7 @@ steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5, b6, b7, b8, b9, b10, b11, b12, b13, b14, b15, b16, b17, b18, b19, b20], by: b1}
   - {at: 1m10s219ms, fault: isolate, bolts: b11, until: 1m14s219ms}
-  - {at: 1m10s319ms, do: enrol, on: b11, hostname: stranger70219.b11.example.com}
+  - {at: 1m10s319ms, do: enroll, on: b11, hostname: stranger70219.b11.example.com}
   - {at: 1m13s219ms, fault: power-cut, bolt: b11}
   - {at: 2m29s, do: remove, on: b14, bolt: b11, recovery: true, dry_run: first}
   - {at: 3m15s219ms, do: admit-envoy, on: b17, envoy: stranger70219.b11.example.com}

@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
   - {at: 38s106ms, fault: keep-image, bolt: b1, as: backup-b1-61316}
   - {at: 1m, do: show-recovery, on: b1, dry_run: first}
   - {at: 1m, do: remove, on: b3, bolt: b1}

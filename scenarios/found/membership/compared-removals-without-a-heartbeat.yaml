@@ -6,11 +6,11 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b1, envoys: 1, hostname: "db{n}.b1.example.com", beside: b2}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b1, envoys: 1, hostname: "db{n}.b1.example.com", beside: b2}
   - {at: 1m, fault: partition, groups: [[b1], [b2]], until: 1m12s737ms}
   - {at: 1m8s, do: promote, on: b2, dry_run: first}
-  - {at: 1m9s, do: enrol, on: b2, hostname: twice60000.b1.example.com}
+  - {at: 1m9s, do: enroll, on: b2, hostname: twice60000.b1.example.com}
   - {at: 1m13s238ms, fault: keep-image, bolt: b1, as: b1-at-76711}
   - {at: 1m16s711ms, fault: old-image, bolt: b1, image: b1-at-76711}
   - {at: 1m16s779ms, fault: crash-at-write, bolt: b2, moment: before-sync, until: 1m24s955ms}

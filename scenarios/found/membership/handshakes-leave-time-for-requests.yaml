@@ -6,7 +6,7 @@ seed: 122004415
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 45s, costs: {connection: 225806us, checkin: 21774us, report: 21774us, enrollment: 21774us, adoption: 21774us, catalog: 1451us}, each: {b1: {standalone: true}}}
 settle: 5m10s
 steps:
-  - {at: 30s, do: enrol, on: b1, envoys: 300, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 300, hostname: "web{n}.b1.example.com"}
   - {at: 1m18s769ms, do: publish, on: b1, says: load-78769}
   - {at: 2m22s, do: repair, activate: true}
   - {at: 2m37s, do: repair, activate: true}

@@ -5,7 +5,7 @@ settle: 4m
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 10s, do: enrol, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
+  - {at: 10s, do: enroll, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
   - {at: 2m, do: take-out, on: b1, envoy: web1.b3.example.com}
   - {at: 121s, do: read-envoys, on: b1, source: local}
   - {at: 123s, do: read-envoys, on: b1, source: local}

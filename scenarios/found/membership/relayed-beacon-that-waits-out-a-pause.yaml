@@ -5,11 +5,11 @@ bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
-  - {at: 32s, do: enrol, on: b3, envoys: 1, hostname: "web{n}.b3.example.com"}
-  - {at: 33s, do: enrol, on: b4, envoys: 2, hostname: "web{n}.b4.example.com"}
-  - {at: 34s, do: enrol, on: b5, envoys: 1, hostname: "web{n}.b5.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 1, hostname: "web{n}.b3.example.com"}
+  - {at: 33s, do: enroll, on: b4, envoys: 2, hostname: "web{n}.b4.example.com"}
+  - {at: 34s, do: enroll, on: b5, envoys: 1, hostname: "web{n}.b5.example.com"}
   - {at: 1m, fault: loss, share: 37%, until: 1m54s397ms}
   - {at: 1m2s, fault: partition, groups: [[b1, b2, b3], [b4, b5]], until: 2m25s363ms}
   - {at: 1m2s121ms, do: publish, on: b5, says: at 1m2s121ms}

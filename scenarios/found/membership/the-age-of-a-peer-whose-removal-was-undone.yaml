@@ -7,7 +7,7 @@ settle: 2m26s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
-  - {at: 31s, do: enrol, on: b2, envoys: 3, hostname: "web{n}.b2.example.com", dry_run: first}
+  - {at: 31s, do: enroll, on: b2, envoys: 3, hostname: "web{n}.b2.example.com", dry_run: first}
   - {at: 45s, do: install-servers, bolts: [b1, b2, b3, b4, b5], version: 0.9.1}
   - {at: 59s700ms, do: pin, on: b2, hostname: before60000.example.org, to: b2}
   - {at: 1m, do: mark, bolt: b2, as: b2-until-60000}

@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 2m13s323ms, do: enrol, on: b2, hostname: aba-2.org}
+  - {at: 2m13s323ms, do: enroll, on: b2, hostname: aba-2.org}
   - {at: 2m52s282ms, do: remove, on: b1, bolt: b2}
   - {at: 2m58s402ms, fault: move, bolts: b1}
   - {at: 4m12s, do: repair, activate: false}

@@ -6,7 +6,7 @@ settle: 2m26s
 steps:
   - {at: 59s, do: make-token, on: b1, as: t1x60000, hostnames: t1x60000-*, uses: 3, ttl: 30d}
   - {at: 1m4s221ms, do: claim, bolt: b2, patterns: ["Z-1[0.]O*", "*.b2.example.com"]}
-  - {at: 1m27s29ms, do: enrol-with, enrollment_token: t1x60000, hostname: "t1x60000-3-{n}.b1.example.com", envoys: 1}
+  - {at: 1m27s29ms, do: enroll-with, enrollment_token: t1x60000, hostname: "t1x60000-3-{n}.b1.example.com", envoys: 1}
   - {at: 2m10s214ms, do: grow, bolt: b1}
   - {at: 2m10s714ms, do: found, on: b1}
   - {at: 2m16s416ms, do: leave, bolt: b1, successor: b2}

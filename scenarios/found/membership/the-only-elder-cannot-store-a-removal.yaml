@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
   - {at: 1m, do: mark, bolt: b2, as: b2-until-60000}
   - {at: 1m100ms, do: pin, on: b2, hostname: web1.b3.example.com, to: b2, dry_run: first}
   - {at: 1m1s500ms, fault: disk-full, bolt: b1, until: 1m26s78ms}

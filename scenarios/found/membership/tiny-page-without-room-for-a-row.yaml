@@ -7,8 +7,8 @@ settle: 3m30s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
   - {at: 45s13ms, fault: keep-image, bolt: b1, as: b1-at-61213}
   - {at: 1m, fault: crash, bolt: b2, until: 1m2s948ms}
   - {at: 1m1s213ms, fault: old-image, bolt: b1, image: b1-at-61213}

@@ -9,7 +9,7 @@ steps:
   - {at: 1m5s821ms, do: invite, on: b3, as: queued-65821, dry_run: first}
   - {at: 1m6s131ms, fault: stream-cut, until: 1m50s981ms}
   - {at: 1m6s821ms, do: pin, on: b3, hostname: queued-65821.example.com, to: b3, dry_run: first}
-  - {at: 1m17s559ms, do: enrol, on: b1, envoys: 3, hostname: "at77559-{n}.b3.example.com", dry_run: first}
+  - {at: 1m17s559ms, do: enroll, on: b1, envoys: 3, hostname: "at77559-{n}.b3.example.com", dry_run: first}
   - {at: 1m22s74ms, do: mark, bolt: b1, as: theft-82074}
   - {at: 1m23s74ms, do: remove, on: b3, bolt: b1, recovery: true}
   - {at: 1m26s74ms, do: remove, on: b3, bolt: b2, recovery: true, dry_run: first}

@@ -9,7 +9,7 @@ steps:
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
   - {at: 31s893ms, fault: keep-image, bolt: b1, as: thief-87386}
   - {at: 31s893ms, do: mark, bolt: b1, as: thief-87386}
-  - {at: 32s, do: enrol, on: b3, envoys: 8, hostname: "web{n}.b3.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 8, hostname: "web{n}.b3.example.com"}
   - {at: 37s, do: set-authors, on: b3, keys: [anna, anna-2, bob, carol, dan, erin], need: 2}
   - {at: 55s485ms, do: publish-crates, on: b1, says: ports, lines: [{match: web1.b2.example.com, port: 8002, crates: [web]}, {match: web1.b4.example.com, port: 8002, crates: [web]}, {match: "*", port: 8002, crates: [web]}], edition: 2, plan: {waves: [{match: [web1.*]}, {share: 10%}, rest]}}
   - {at: 1m, fault: lose-disk, bolt: b4, until: 1m13s537ms}

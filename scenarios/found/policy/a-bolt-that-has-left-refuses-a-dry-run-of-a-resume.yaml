@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 33s, do: enrol, on: b4, envoys: 2, hostname: "web{n}.b4.example.com"}
+  - {at: 33s, do: enroll, on: b4, envoys: 2, hostname: "web{n}.b4.example.com"}
   - {at: 55s593ms, do: publish-crates, on: b2, says: ports, lines: [{match: web1.b1.example.com, port: 8002, crates: [web]}, {match: web2.b3.example.com, port: 8001, crates: [web]}, {match: web2.b2.example.com, port: 8001, crates: [web]}, {match: "*", port: 8002, crates: [web]}], edition: 2, plan: {waves: [{canaries: 1}, {share: 25%}, rest], bake: 16s, tolerate: 2}, harm: {does: fails, resource: file /etc/site.conf, contains: listen 8002;, after: 4s, envoys: web1.*}, dry_run: first}
   - {at: 1m385ms, do: drain, on: b4, bolt: b4}
   - {at: 2m9s172ms, do: leave, bolt: b4}

@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
   - {at: 1m, do: publish-crates, on: b1, says: at 1m, lines: [{match: "*", crates: [tools, choices], port: 80}], without: [], edition: 2}
   - {at: 1m40s874ms, do: publish-crates, on: b1, says: at 1m40s874ms, lines: [{match: db*, crates: [choices], port: 81}, {match: "*", crates: [choices], port: 80}], without: [file /etc/site.conf, "line /etc/db.conf: pass", file /etc/obsolete], edition: 4}
   - {at: 1m51s820ms, do: publish-crates, on: b1, says: at 1m51s820ms, lines: [{match: web2.b1.example.com, crates: [db], port: 81}, {match: "*", crates: [db, assets]}], without: [symlink /opt/now], edition: 2}

@@ -7,7 +7,7 @@ settle: 2m
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
   - {at: 40s, do: publish-crates, on: b2, says: old, lines: [{match: "*", crates: [base, assets]}]}
   - {at: 63s, fault: delay, by: 2s..2001ms, from: b2, until: 85s}
   - {at: 73s, do: publish-crates, on: b2, says: new, lines: [{match: "*", crates: [base, assets]}]}

@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 31s, do: enrol, on: b2, envoys: 3, hostname: "web{n}.b2.example.com", dry_run: first}
+  - {at: 31s, do: enroll, on: b2, envoys: 3, hostname: "web{n}.b2.example.com", dry_run: first}
   - {at: 1m31s261ms, do: set-authors, on: b2, keys: [anna, anna-2, bob, carol, dan, erin], need: 1, anew: true}
   - {at: 1m32s581ms, do: set-authors, on: b2, keys: [], need: 0, old: enough, dry_run: first}
   - {at: 1m34s261ms, do: reset-authors, on: b2, dry_run: first}

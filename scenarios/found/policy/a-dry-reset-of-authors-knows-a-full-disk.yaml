@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 33s, do: enrol, on: b4, envoys: 1, hostname: "web{n}.b4.example.com"}
+  - {at: 33s, do: enroll, on: b4, envoys: 1, hostname: "web{n}.b4.example.com"}
   - {at: 2m37s307ms, fault: disk-full, bolt: b1, until: 3m23s}
   - {at: 2m53s766ms, do: set-authors, on: b1, keys: [anna-2, bob, carol, dan, erin], need: 2, anew: true, dry_run: first}
   - {at: 3m58s, do: repair, activate: false}

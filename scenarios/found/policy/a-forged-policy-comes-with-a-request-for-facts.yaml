@@ -6,11 +6,11 @@ settle: 3m10s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 8, hostname: "web{n}.b2.example.com"}
-  - {at: 32s, do: enrol, on: b3, envoys: 4, hostname: "web{n}.b3.example.com", dry_run: first}
-  - {at: 33s, do: enrol, on: b4, envoys: 8, hostname: "web{n}.b4.example.com"}
-  - {at: 34s, do: enrol, on: b5, envoys: 6, hostname: "web{n}.b5.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 8, hostname: "web{n}.b2.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 4, hostname: "web{n}.b3.example.com", dry_run: first}
+  - {at: 33s, do: enroll, on: b4, envoys: 8, hostname: "web{n}.b4.example.com"}
+  - {at: 34s, do: enroll, on: b5, envoys: 6, hostname: "web{n}.b5.example.com"}
   - {at: 40s, do: publish, on: b3, says: before the authors}
   - {at: 1m7s546ms, do: set-facts, envoys: "*", facts: {kernel: 6.1.0-9-amd64, reboot_due: true}}
   - {at: 1m10s682ms, do: rollback, on: b3, version: "1"}

@@ -6,8 +6,8 @@ settle: 2m42s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
-  - {at: 32s, do: enrol, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
   - {at: 45s, do: set-authors, on: b3, keys: [anna, anna-2, bob, carol, erin], need: 1}
   - {at: 55s30ms, do: publish-crates, on: b1, says: ports, lines: [{match: web2.b2.example.com, port: 8002, crates: [web]}, {match: web1.b1.example.com, port: 8002, crates: [web]}, {match: web2.b3.example.com, port: 8002, crates: [web]}, {match: "*", port: 8001, crates: [web]}], edition: 2, plan: {waves: [{canaries: 1}, rest]}}
   - {at: 2m7s294ms, do: publish-crates, on: b3, says: at 2m7s294ms, lines: [{match: "*", crates: [db], port: 82}], without: [group ops, file /etc/db.tuning, package nginx], edition: 2, confirm: 300ms}

@@ -3,7 +3,7 @@ about: Its bolt still knows that the version before had cut it off, and gives it
 bolts: {count: 1, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
-  - {at: 10s, do: enrol, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
   - {at: 20s, do: publish, on: b1, says: old}
   - {at: 60s, do: publish, on: b1, says: bad, plan: {waves: [{match: [web1.*]}, rest]}, harm: {does: cuts-off}}
   - {at: 150s, do: publish, on: b1, says: fixed, plan: {waves: [{match: [web1.*, web2.*]}, {match: [web3.*], bake: 3m}, rest]}}

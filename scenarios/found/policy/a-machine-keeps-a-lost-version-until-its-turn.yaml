@@ -6,8 +6,8 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
   - {at: 59s709ms, do: publish-crates, on: b2, says: ports, lines: [{match: web2.b1.example.com, port: 8002, crates: [web]}, {match: web1.b3.example.com, port: 8001, crates: [web]}, {match: web2.b2.example.com, port: 8002, crates: [web]}, {match: "*", port: 8001, crates: [web]}], edition: 2, plan: {waves: [{canaries: 1}, {share: 25%}, rest]}}
   - {at: 1m21s541ms, do: admit, bolts: b6, by: b2}
   - {at: 1m49s906ms, fault: keep-image, bolt: b1, as: backup-b1-221961}

@@ -5,7 +5,7 @@ seed: 692
 bolts: {count: 4, tier1: 30s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 6m10s
 steps:
-  - {at: 30s, do: enrol, on: b1, envoys: 6, hostname: "web{n}.b1.example.com", dry_run: first}
+  - {at: 30s, do: enroll, on: b1, envoys: 6, hostname: "web{n}.b1.example.com", dry_run: first}
   - {at: 45s, do: set-authors, on: b1, keys: [anna, dan, erin], need: 2}
   - {at: 56s551ms, do: publish-crates, on: b1, says: ports, lines: [{match: web6.b1.example.com, port: 8001, crates: [web]}, {match: web1.b1.example.com, port: 8001, crates: [web]}, {match: "*", port: 8002, crates: [web]}], edition: 2, plan: {waves: [{canaries: 1}, {match: [none.*], bake: 15s}, {share: 25%, bake: 20s}, rest]}, harm: {does: cuts-off, resource: file /etc/site.conf, contains: listen 8002;, after: 0s, envoys: "*"}}
   - {at: 1m50s827ms, do: grow, bolt: b1}

@@ -7,8 +7,8 @@ settle: 2m30s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
-  - {at: 33s, do: enrol, on: b4, envoys: 3, hostname: "web{n}.b4.example.com", dry_run: first}
+  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 33s, do: enroll, on: b4, envoys: 3, hostname: "web{n}.b4.example.com", dry_run: first}
   - {at: 36s, do: publish-crates, on: b2, says: ports, lines: [{match: web2.b1.example.com, port: 8001, crates: [web]}, {match: web3.b2.example.com, port: 8001, crates: [web]}, {match: web2.b4.example.com, port: 8001, crates: [web]}, {match: "*", port: 8001, crates: [web]}], edition: 1, leave_behind: true}
   - {at: 37s, do: set-authors, on: b2, keys: [anna, anna-2, bob, carol, dan, erin], need: 2, dry_run: first}
   - {at: 56s, do: publish-crates, on: b1, says: at 40s later, lines: [], without: [], edition: 2, dry_run: first}

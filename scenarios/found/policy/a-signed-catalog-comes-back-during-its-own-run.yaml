@@ -6,8 +6,8 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 6, hostname: "web{n}.b2.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 6, hostname: "web{n}.b2.example.com"}
   - {at: 40s15ms, do: publish-crates, on: b2, says: at 40s bad, lines: [{match: "*.b3.example.com", crates: [assets, web]}, {match: "*", crates: [base, web, tools, accounts, db, assets], port: 81}], without: ["line /etc/hosts: 127.0.0.1 web"], edition: 1, stacks: checked}
   - {at: 45s, do: set-authors, on: b3, keys: [anna, anna-2, bob, carol], need: 2}
   - {at: 1m1s645ms, fault: swizzle, bolts: [b1, b2, b3], until: 5m8s}

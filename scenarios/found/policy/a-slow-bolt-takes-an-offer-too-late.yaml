@@ -7,13 +7,13 @@ settle: 3m30s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 20s, do: enrol, on: b1, envoys: 21, hostname: "crowd{n}.b1.example.com"}
-  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
-  - {at: 32s, do: enrol, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
-  - {at: 33s, do: enrol, on: b4, envoys: 2, hostname: "web{n}.b4.example.com"}
+  - {at: 20s, do: enroll, on: b1, envoys: 21, hostname: "crowd{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
+  - {at: 33s, do: enroll, on: b4, envoys: 2, hostname: "web{n}.b4.example.com"}
   - {at: 1m, fault: slow, bolt: b2, speed: 0.01%, until: 1m8s737ms}
-  - {at: 1m3s324ms, do: enrol, on: b1, envoys: 4, hostname: "slow63324-{n}.b1.example.com"}
+  - {at: 1m3s324ms, do: enroll, on: b1, envoys: 4, hostname: "slow63324-{n}.b1.example.com"}
   - {at: 1m5s324ms, do: pin, on: b1, hostname: slow63324-1.b1.example.com, to: b4}
   - {at: 1m5s324ms, do: pin, on: b1, hostname: slow63324-2.b1.example.com, to: b4, dry_run: first}
   - {at: 1m5s324ms, do: pin, on: b1, hostname: slow63324-3.b1.example.com, to: b4}

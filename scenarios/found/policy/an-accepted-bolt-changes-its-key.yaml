@@ -7,7 +7,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 33s, do: enrol, on: b4, envoys: 8, hostname: "web{n}.b4.example.com"}
+  - {at: 33s, do: enroll, on: b4, envoys: 8, hostname: "web{n}.b4.example.com"}
   - {at: 45s, do: publish, on: b2, says: good}
   - {at: 1m, do: publish, on: b3, says: bad at 1m, harm: {does: restarts, after: 20s, envoys: web6.b4.example.com}}
   - {at: 1m10s700ms, do: leave, bolt: b3, successor: b5}

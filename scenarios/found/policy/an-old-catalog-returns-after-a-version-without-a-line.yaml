@@ -7,7 +7,7 @@ settle: 2m42s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
   - {at: 36s, do: publish-crates, on: b3, says: ports, lines: [{match: web1.b2.example.com, port: 8001, crates: [web]}, {match: web2.b1.example.com, port: 8001, crates: [web]}, {match: "*", port: 8001, crates: [web]}], edition: 1, leave_behind: true}
   - {at: 40s, do: publish-crates, on: b1, says: at 40s, lines: [{match: db*, crates: []}], without: [directory /opt/base, package curl, symlink /opt/now], edition: 4}
   - {at: 44s, do: publish-crates, on: b1, says: at 40s bad, lines: [{match: db*, crates: []}], without: [directory /opt/base, package curl, symlink /opt/now], edition: 1}

@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 31s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
   - {at: 50s, do: publish, on: b1, says: to be read}
   - {at: 59s1ms, do: make-token, on: b2, as: t4x60001, hostnames: t4x60001-*, uses: 1, ttl: 1d, dry_run: first}
   - {at: 1m, do: push, on: b1, envoys: web1.*, dry_run: first}

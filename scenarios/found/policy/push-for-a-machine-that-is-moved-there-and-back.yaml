@@ -5,7 +5,7 @@ settle: 5m
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}
-  - {at: 3s, do: enrol, on: b1, hostname: web1.b1.example.com}
+  - {at: 3s, do: enroll, on: b1, hostname: web1.b1.example.com}
   - {at: 4s, do: publish, on: b1, says: one}
   - {at: 90s, fault: lost-answer, envoys: "*", says: same, until: 92s}
   - {at: 92s1ms, fault: lost-answer, envoys: "*", says: placed, until: 110s}

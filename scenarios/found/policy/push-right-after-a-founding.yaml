@@ -3,7 +3,7 @@ about: The machine is placed anew in the spanner at its next check-in. The push 
 bolts: {count: 1, tier1: 5s, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 3m
 steps:
-  - {at: 10s, do: enrol, on: b1, hostname: web1.b1.example.com}
+  - {at: 10s, do: enroll, on: b1, hostname: web1.b1.example.com}
   - {at: 20s, do: publish, on: b1, says: one}
   - {at: 60s, do: grow, bolt: b1}
   - {at: 60s, fault: lost-answer, envoys: "*", says: placed, until: 100s}

@@ -5,7 +5,7 @@ settle: 3m
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 10s, do: enrol, on: b1, hostname: web1.b1.example.com}
+  - {at: 10s, do: enroll, on: b1, hostname: web1.b1.example.com}
   - {at: 20s, do: publish, on: b1, says: before the authors}
   - {at: 25s, do: set-authors, on: b1, keys: [anna, bob], need: 1}
   - {at: 50s, fault: partition, groups: [[b1], [b2]], until: 90s}

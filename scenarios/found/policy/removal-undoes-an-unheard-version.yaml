@@ -5,7 +5,7 @@ settle: 3m
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 10s, do: enrol, on: b2, hostname: web1.b2.example.com}
+  - {at: 10s, do: enroll, on: b2, hostname: web1.b2.example.com}
   - {at: 12s, do: publish, on: b1, says: one}
   - {at: 30s, fault: partition, groups: [[b1], [b2, b3]], until: 90s}
   - {at: 40s, do: publish, on: b3, says: two}

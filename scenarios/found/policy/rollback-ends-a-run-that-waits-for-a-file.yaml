@@ -10,7 +10,7 @@ settle: 2m30s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b3, b4], by: b1}
-  - {at: 25s, do: enrol, on: b3, envoys: 4, hostname: "till{n}.b3.example.com", site: shop}
+  - {at: 25s, do: enroll, on: b3, envoys: 4, hostname: "till{n}.b3.example.com", site: shop}
   - {at: 36s, do: publish-crates, on: b4, says: ports, lines: [{match: web2.b4.example.com, port: 8001, crates: [web]}, {match: web1.b1.example.com, port: 8001, crates: [web]}, {match: "*", port: 8001, crates: [web, assets]}], edition: 1}
   - {at: 40s, do: publish-crates, on: b4, says: at 40s, lines: [{match: web2.*, crates: [assets, accounts, tools, web], port: 82}, {match: web1.b2.example.com, crates: [base, web, accounts, db, assets], port: 81}, {match: "*", crates: [assets, accounts, tools]}], without: ["line /etc/my.cnf: port= in mysqld", file /etc/site.conf, "line /etc/my.cnf: port= in mysqld"], edition: 1}
   - {at: 40s200ms, do: publish-crates, on: b4, says: at 40s bad, lines: [{match: web2.*, crates: [assets, accounts, tools, web], port: 82}, {match: web1.b2.example.com, crates: [base, web, accounts, db, assets], port: 81}, {match: "*", crates: [assets, accounts, tools]}], without: ["line /etc/my.cnf: port= in mysqld", file /etc/site.conf, "line /etc/my.cnf: port= in mysqld"], edition: 1}

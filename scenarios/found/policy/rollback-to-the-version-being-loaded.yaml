@@ -7,10 +7,10 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b1, envoys: 1, hostname: "db{n}.b1.example.com", beside: b2}
-  - {at: 32s, do: enrol, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
-  - {at: 33s, do: enrol, on: b4, envoys: 1, hostname: "web{n}.b4.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b1, envoys: 1, hostname: "db{n}.b1.example.com", beside: b2}
+  - {at: 32s, do: enroll, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
+  - {at: 33s, do: enroll, on: b4, envoys: 1, hostname: "web{n}.b4.example.com"}
   - {at: 1m, do: publish, on: b1, says: at 1m on b1, dry_run: first}
   - {at: 1m1s121ms, fault: crash, bolt: b2, until: 1m3s522ms}
   - {at: 1m1s221ms, do: publish, on: b1, says: at 1m1s221ms on b1, dry_run: first}

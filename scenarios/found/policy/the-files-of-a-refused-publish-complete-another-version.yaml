@@ -7,7 +7,7 @@ settle: 3m30s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
-  - {at: 34s, do: enrol, on: b5, envoys: 3, hostname: "web{n}.b5.example.com"}
+  - {at: 34s, do: enroll, on: b5, envoys: 3, hostname: "web{n}.b5.example.com"}
   - {at: 40s, do: publish, on: b3, says: before the authors}
   - {at: 45s, do: set-authors, on: b3, keys: [anna, anna-2, bob, carol, dan, erin], need: 1}
   - {at: 1m, do: publish-crates, on: b3, says: at 1m, lines: [{match: db*, crates: [team], port: 81}, {match: web2.*, crates: [tools, accounts, db], port: 80}, {match: "*", crates: [tools, team], port: 83}], without: [], edition: 0}

@@ -11,7 +11,7 @@ steps:
   - {at: 1m11s450ms, do: set-authors, on: b1, keys: [anna, anna-2, bob, carol, erin], need: 2, old: enough, new: enough}
   - {at: 1m41s127ms, fault: power-cut, bolt: b1, until: 2m13s649ms}
   - {at: 1m44s714ms, do: promote, on: b2, without_copy: true}
-  - {at: 1m49s565ms, do: enrol-with, enrollment_token: spent-101052, hostname: spent-101052-second.b1.example.com, via: b2}
+  - {at: 1m49s565ms, do: enroll-with, enrollment_token: spent-101052, hostname: spent-101052-second.b1.example.com, via: b2}
   - {at: 1m58s613ms, fault: pause, bolt: b2, until: 4m16s26ms}
   - {at: 3m44s369ms, do: set-authors, on: b2, keys: [anna, anna-2, bob, carol, dan], need: 3, anew: true}
   - {at: 3m47s369ms, do: reset-authors, on: b2}

@@ -4,7 +4,7 @@ seed: 106001221
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s
 steps:
-  - {at: 30s, do: enrol, on: b1, envoys: 5, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 5, hostname: "web{n}.b1.example.com"}
   - {at: 32s908ms, fault: keep-image, bolt: b1, as: b1-at-101266}
   - {at: 1m20s394ms, do: grow, bolt: b1}
   - {at: 1m20s894ms, do: found, on: b1}

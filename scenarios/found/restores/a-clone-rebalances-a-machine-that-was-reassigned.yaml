@@ -7,7 +7,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 3, hostname: "web{n}.b3.example.com", dry_run: first}
+  - {at: 32s, do: enroll, on: b3, envoys: 3, hostname: "web{n}.b3.example.com", dry_run: first}
   - {at: 38s, fault: agent-crash, envoys: web2.b3.example.com, until: 5m56s}
   - {at: 1m14s202ms, do: repoint, on: b3, bolt: b2, to: nowhere:1530}
   - {at: 1m14s895ms, fault: clone, bolt: b3, as: clone-74895}

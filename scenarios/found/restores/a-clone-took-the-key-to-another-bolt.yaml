@@ -5,7 +5,7 @@ bolts: {count: 2, checkin: 10s}
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}
-  - {at: 10s, do: enrol, on: b1, hostname: web1.b1.example.com}
+  - {at: 10s, do: enroll, on: b1, hostname: web1.b1.example.com}
   - {at: 30s, fault: agent-crash, envoys: "*", until: 100s}
   - {at: 31s, fault: agent-clone, envoys: "*", until: 70s}
   - {at: 40s, do: drain, on: b1, bolt: b1}

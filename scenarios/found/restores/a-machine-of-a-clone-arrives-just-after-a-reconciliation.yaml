@@ -6,15 +6,15 @@ settle: 3m6s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 20s, do: enrol, on: b1, envoys: 20, hostname: "crowd{n}.b1.example.com"}
-  - {at: 33s, do: enrol, on: b4, envoys: 3, hostname: "web{n}.b4.example.com", dry_run: first}
+  - {at: 20s, do: enroll, on: b1, envoys: 20, hostname: "crowd{n}.b1.example.com"}
+  - {at: 33s, do: enroll, on: b4, envoys: 3, hostname: "web{n}.b4.example.com", dry_run: first}
   - {at: 1m, fault: slow, bolt: b1, speed: 1%, until: 1m8s73ms}
   - {at: 1m2s935ms, fault: flood, bolt: b2, rows: 30}
   - {at: 1m2s938ms, fault: crash-at-effect, bolt: b4, number: 37, until: 2m25s932ms}
   - {at: 1m31s51ms, fault: power-cut, bolt: b3, until: 2m59s443ms}
   - {at: 2m5s246ms, fault: clone, bolt: b1, as: clone-125246}
   - {at: 2m11s448ms, fault: agent-slow, envoys: "*", by: 300ms, until: 2m41s617ms}
-  - {at: 2m11s492ms, do: enrol, on: b2, envoys: 3, hostname: "at131492-{n}.b1.example.com", dry_run: first}
+  - {at: 2m11s492ms, do: enroll, on: b2, envoys: 3, hostname: "at131492-{n}.b1.example.com", dry_run: first}
   - {at: 2m14s170ms, fault: clock-jump, bolt: b3, by: -10m}
   - {at: 2m14s191ms, fault: agent-slow, envoys: web2.b4.example.com, by: 4s, until: 3m1s400ms}
   - {at: 2m14s916ms, fault: move, bolts: b2}

@@ -6,7 +6,7 @@ settle: 6m10s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
   - {at: 56s871ms, do: pin, on: b4, hostname: before57171.example.org, to: b4, dry_run: first}
   - {at: 57s171ms, fault: keep-image, bolt: b4, as: thief-152798}
   - {at: 57s171ms, do: mark, bolt: b4, as: thief-152798}

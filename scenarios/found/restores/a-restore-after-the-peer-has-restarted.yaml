@@ -8,9 +8,9 @@ settle: 2m
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 10s, do: enrol, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
   - {at: 20s, fault: keep-image, bolt: b1, as: img}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "db{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "db{n}.b1.example.com"}
   - {at: 50s, fault: agent-crash, envoys: "db*"}
   - {at: 400s, fault: stop, bolt: b1, until: 420s}
   - {at: 405s, fault: restart, bolt: b2}

@@ -7,9 +7,9 @@ settle: 2m42s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 6, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 5, hostname: "web{n}.b2.example.com"}
-  - {at: 32s, do: enrol, on: b3, envoys: 6, hostname: "web{n}.b3.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 6, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 5, hostname: "web{n}.b2.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 6, hostname: "web{n}.b3.example.com"}
   - {at: 1m10s88ms, fault: agent-keep-image, envoys: web4.b3.example.com, as: agents-at-104551}
   - {at: 1m13s867ms, fault: power-cut, bolt: b3, until: 1m51s879ms}
   - {at: 1m33s52ms, do: takeover, on: b1, bolt: b3}

@@ -9,8 +9,8 @@ steps:
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
   - {at: 45s, do: set-authors, on: b1, keys: [anna, anna-2, bob, erin], need: 2}
   - {at: 59s, do: make-token, on: b4, as: t1x60000, hostnames: t1x60000-*, uses: 1, ttl: 30d}
-  - {at: 1m, do: enrol-with, enrollment_token: t1x60000, hostname: "t1x60000-2-{n}.b3.example.com", envoys: 1, via: b4}
-  - {at: 1m4s223ms, do: enrol-with, enrollment_token: t1x60000, hostname: "t1x60000-3-{n}.b2.example.com", envoys: 1}
+  - {at: 1m, do: enroll-with, enrollment_token: t1x60000, hostname: "t1x60000-2-{n}.b3.example.com", envoys: 1, via: b4}
+  - {at: 1m4s223ms, do: enroll-with, enrollment_token: t1x60000, hostname: "t1x60000-3-{n}.b2.example.com", envoys: 1}
   - {at: 1m35s248ms, fault: crash, bolt: b1, until: 2m51s467ms}
   - {at: 1m57s414ms, fault: crash, bolt: b2, until: 3m4s758ms}
   - {at: 2m10s73ms, fault: agent-keep-image, envoys: "*", as: agents-at-221365}

@@ -7,7 +7,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
   - {at: 1m, fault: partition, groups: [[b1], [b2, b3]], until: 1m25s331ms}
   - {at: 1m1s549ms, do: drain, on: b1, bolt: b1, to: b2}
   - {at: 1m4s584ms, fault: disk-read-only, bolt: b1, until: 1m14s969ms}
@@ -19,7 +19,7 @@ steps:
   - {at: 1m38s438ms, fault: agent-old-image, envoys: "*.b1.example.com", copy: agents-at-98438}
   - {at: 1m54s358ms, do: return, on: b2, bolt: b1}
   - {at: 1m56s358ms, do: rebalance, on: b2}
-  - {at: 2m14s358ms, do: enrol-with, enrollment_token: behind-78492, hostname: late78492.b1.example.com, via: b2}
+  - {at: 2m14s358ms, do: enroll-with, enrollment_token: behind-78492, hostname: late78492.b1.example.com, via: b2}
   - {at: 2m19s358ms, do: repair, activate: false}
   - {at: 2m34s358ms, do: repair, activate: false}
   - {at: 2m49s358ms, do: repair, activate: false}

@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 20s, do: enrol, on: b1, envoys: 11, hostname: "crowd{n}.b1.example.com"}
+  - {at: 20s, do: enroll, on: b1, envoys: 11, hostname: "crowd{n}.b1.example.com"}
   - {at: 1m13s644ms, do: publish, on: b1, says: load-73644}
   - {at: 1m13s801ms, fault: agent-keep-image, envoys: "*.b1.example.com", as: agents-at-95677}
   - {at: 1m29s160ms, do: reassign, on: b1, envoy: crowd9.b1.example.com, from: b1, to: b2}

@@ -7,8 +7,8 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
-  - {at: 33s, do: enrol, on: b4, envoys: 2, hostname: "web{n}.b4.example.com", dry_run: first}
+  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 33s, do: enroll, on: b4, envoys: 2, hostname: "web{n}.b4.example.com", dry_run: first}
   - {at: 40s, do: publish, on: b2, says: before the authors}
   - {at: 45s, do: set-authors, on: b2, keys: [anna-2, bob, carol, dan, erin], need: 3}
   - {at: 1m, do: edit, envoys: "*"}

@@ -7,7 +7,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 31s, do: enrol, on: b1, envoys: 3, hostname: "db{n}.b1.example.com", beside: b2}
+  - {at: 31s, do: enroll, on: b1, envoys: 3, hostname: "db{n}.b1.example.com", beside: b2}
   - {at: 1m2s48ms, fault: agent-keep-image, envoys: "*", as: agents-at-193943}
   - {at: 1m21s880ms, fault: resource-fails, envoys: "*", resource: file /etc/scenario, until: 2m51s314ms}
   - {at: 1m43s946ms, do: publish, on: b3, says: at 1m43s946ms}

@@ -9,13 +9,13 @@ steps:
   - {at: 1s, do: invite, on: b1, as: for-b2}
   - {at: 2s, do: join, bolt: b2, with: for-b2, retry: 1s}
   - {at: 20s, do: make-token, on: b1, as: spent-60000, hostnames: spent-60000-*, dry_run: first}
-  - {at: 21s, do: enrol-with, enrollment_token: spent-60000, hostname: spent-60000-first.b1.example.com, via: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 1, hostname: "web{n}.b1.example.com", dry_run: first}
-  - {at: 31s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
-  - {at: 45s, do: enrol, on: b3, envoys: 10, hostname: "full{n}.b3.example.com", dry_run: first}
+  - {at: 21s, do: enroll-with, enrollment_token: spent-60000, hostname: spent-60000-first.b1.example.com, via: b1}
+  - {at: 30s, do: enroll, on: b1, envoys: 1, hostname: "web{n}.b1.example.com", dry_run: first}
+  - {at: 31s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 45s, do: enroll, on: b3, envoys: 10, hostname: "full{n}.b3.example.com", dry_run: first}
   - {at: 59s, do: make-token, on: b3, as: t1x60000, hostnames: t1x60000-*, uses: 5, ttl: 1m}
   - {at: 59s2ms, do: make-token, on: b2, as: t5x60002, hostnames: web1.b2.example.com, uses: 1, ttl: 2m, dry_run: first}
-  - {at: 1m, do: enrol-with, enrollment_token: t1x60000, hostname: "t1x60000-2-{n}.b3.example.com", envoys: 5, via: b2}
+  - {at: 1m, do: enroll-with, enrollment_token: t1x60000, hostname: "t1x60000-2-{n}.b3.example.com", envoys: 5, via: b2}
   - {at: 1m, do: take-out, on: b1, envoy: web1.b1.example.com}
   - {at: 1m2ms, do: take-out, on: b2, envoy: web1.b2.example.com, replace: false, by_key: true}
   - {at: 1m130ms, fault: crash, bolt: b1, until: 1m19s756ms}

@@ -9,7 +9,7 @@ steps:
   - {at: 1s, do: admit, bolts: [b3], by: b1}
   - {at: 1s, do: invite, on: b1, as: for-b2}
   - {at: 2s, do: join, bolt: b2, with: for-b2, retry: 1s}
-  - {at: 20s, do: enrol, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
+  - {at: 20s, do: enroll, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
   - {at: 30s, do: make-token, on: b2, as: names, hostnames: "*", uses: 5, ttl: 30d}
   - {at: 50s, fault: keep-image, bolt: b1, as: before}
   - {at: 1m, do: rename-with, enrollment_token: names, envoys: web1.b1.example.com, hostname: db1.b2.example.com}

@@ -5,7 +5,7 @@ bolts: {count: 3, tier1: 5s, checkin: 10s}
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 10s, do: enrol, on: b1, hostname: web1.b1.example.com}
+  - {at: 10s, do: enroll, on: b1, hostname: web1.b1.example.com}
   - {at: 20s, fault: keep-image, bolt: b1, as: old}
   - {at: 25s, do: reassign, on: b1, envoy: web1.b1.example.com, from: b1, to: b2}
   - {at: 40s, fault: agent-crash, envoys: "*", until: 100s}

@@ -7,8 +7,8 @@ steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
   - {at: 12s886ms, fault: keep-image, bolt: b2, as: b2-at-115957}
-  - {at: 30s, do: enrol, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
   - {at: 54s57ms, fault: keep-image, bolt: b1, as: b1-at-61368}
   - {at: 1m1s368ms, fault: old-image, bolt: b1, image: b1-at-61368}
   - {at: 1m3s577ms, do: make-token, on: b1, as: behind-64077, hostnames: "*", uses: 3}
@@ -19,7 +19,7 @@ steps:
   - {at: 1m47s349ms, do: return, on: b1, bolt: b1}
   - {at: 1m49s349ms, do: rebalance, on: b2}
   - {at: 1m55s957ms, fault: old-image, bolt: b2, image: b2-at-115957}
-  - {at: 2m7s349ms, do: enrol-with, enrollment_token: behind-64077, hostname: late64077.b1.example.com, via: b2}
+  - {at: 2m7s349ms, do: enroll-with, enrollment_token: behind-64077, hostname: late64077.b1.example.com, via: b2}
   - {at: 2m23s, do: reseed, on: b1}
   - {at: 2m23s, do: reseed, on: b2}
   - {at: 2m33s, do: repair, activate: true}

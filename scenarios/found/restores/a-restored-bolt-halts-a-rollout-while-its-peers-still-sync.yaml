@@ -7,7 +7,7 @@ steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
   - {at: 12s, do: make-token, on: b3, as: group, hostnames: "web-{id}.group.b3.example.com", uses: 4}
-  - {at: 14s, do: enrol-with, enrollment_token: group, envoys: 4, hostname: "{id}"}
+  - {at: 14s, do: enroll-with, enrollment_token: group, envoys: 4, hostname: "{id}"}
   - {at: 3m1s, do: repair, activate: true}
   - {at: 3m4s, do: publish-crates, on: b1, says: ports, lines: [{match: "*", port: 8003, crates: [web]}], edition: 3}
   - {at: 3m9s, do: publish-crates, on: b1, says: ports, lines: [{match: "*", port: 8004, crates: [web]}], edition: 4, plan: {waves: [{canaries: 1}, rest], bake: 7m30s}}

@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
   - {at: 1m3s327ms, fault: delay, by: 200ms..2s, from: b2, until: 1m25s229ms}
   - {at: 1m10s21ms, do: publish-crates, on: b2, says: at 1m10s21ms, lines: [{match: "*", crates: [base, tools, accounts, assets], port: 83}], without: [group ops], edition: 1, stacks: forced}
   - {at: 1m11s521ms, fault: keep-image, bolt: b2, as: folder-b2-70021}

@@ -8,8 +8,8 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 6, hostname: "web{n}.b3.example.com"}
-  - {at: 33s, do: enrol, on: b4, envoys: 8, hostname: "web{n}.b4.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 6, hostname: "web{n}.b3.example.com"}
+  - {at: 33s, do: enroll, on: b4, envoys: 8, hostname: "web{n}.b4.example.com"}
   - {at: 1m63ms, fault: crash, bolt: b4, until: 2m9s789ms}
   - {at: 1m21s69ms, fault: agent-keep-image, envoys: web8.b4.example.com, as: agents-at-120512}
   - {at: 1m24s789ms, do: takeover, on: b2, bolt: b4}

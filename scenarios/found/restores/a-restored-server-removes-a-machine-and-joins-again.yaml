@@ -4,7 +4,7 @@ settle: 90s
 bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b2: {standalone: true}}}
 steps:
   - {at: 0s, do: found, on: b1}
-  - {at: 1s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 1s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
   - {at: 20s, do: backup, bolt: b2, as: old}
   - {at: 30s, do: grow, bolt: b2}
   - {at: 35s, do: invite, on: b1, as: first}

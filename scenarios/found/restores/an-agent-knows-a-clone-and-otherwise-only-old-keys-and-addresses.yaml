@@ -7,7 +7,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
-  - {at: 34s, do: enrol, on: b5, envoys: 2, hostname: "web{n}.b5.example.com"}
+  - {at: 34s, do: enroll, on: b5, envoys: 2, hostname: "web{n}.b5.example.com"}
   - {at: 1m58s39ms, fault: clone, bolt: b3, as: clone-118039}
   - {at: 2m19s78ms, fault: misdirect, bolt: b4, to: b3, until: 2m22s415ms}
   - {at: 2m21s509ms, fault: clone, bolt: b3, as: clone-141509}

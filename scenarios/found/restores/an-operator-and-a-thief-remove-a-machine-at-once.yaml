@@ -6,11 +6,11 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
   - {at: 59s2ms, do: make-token, on: b3, as: t4x60002, hostnames: t4x60002-*, uses: 5, ttl: 1m}
   - {at: 59s700ms, do: pin, on: b4, hostname: before60000.example.org, to: b4}
   - {at: 1m, do: mark, bolt: b4, as: theft-60000}
-  - {at: 1m2ms, do: enrol-with, enrollment_token: t4x60002, hostname: "t4x60002-5-{n}.b3.example.com", envoys: 2, via: b5}
+  - {at: 1m2ms, do: enroll-with, enrollment_token: t4x60002, hostname: "t4x60002-5-{n}.b3.example.com", envoys: 2, via: b5}
   - {at: 1m100ms, do: take-out, on: b4, envoy: web1.b3.example.com}
   - {at: 1m102ms, do: take-out, on: b2, envoy: web1.b3.example.com}
   - {at: 1m2s677ms, do: remove, on: b3, bolt: b4, recovery: true}

@@ -4,7 +4,7 @@ seed: 99201818
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, tiny: [fleet-page, policy-page, whole-fleet, fleet-commit, reports], each: {b1: {standalone: true}}}
 settle: 2m50s
 steps:
-  - {at: 30s, do: enrol, on: b1, envoys: 6, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 6, hostname: "web{n}.b1.example.com"}
   - {at: 1m, do: publish-crates, on: b1, says: at 1m, lines: [{match: "*", crates: [assets]}], without: [file /etc/obsolete], edition: 2}
   - {at: 1m1s, fault: keep-image, bolt: b1, as: slow-b1-60000}
   - {at: 1m1s100ms, do: publish-crates, on: b1, says: after slow-b1-60000, lines: [{match: "*", crates: [assets]}], without: [file /etc/motd], edition: 7}

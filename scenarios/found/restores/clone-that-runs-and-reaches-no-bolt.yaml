@@ -6,8 +6,8 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com", dry_run: first}
-  - {at: 31s, do: enrol, on: b1, envoys: 1, hostname: "db{n}.b1.example.com", beside: b2}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com", dry_run: first}
+  - {at: 31s, do: enroll, on: b1, envoys: 1, hostname: "db{n}.b1.example.com", beside: b2}
   - {at: 1m2s799ms, fault: partition, groups: [[b1, b4, b5], [b2, b3]], until: 1m49s}
   - {at: 1m4s106ms, do: publish, on: b1, says: at 1m4s106ms on b1}
   - {at: 1m4s565ms, fault: agent-clone, envoys: web1.b1.example.com, until: 1m18s434ms}

@@ -6,7 +6,7 @@ settle: 1m
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}
-  - {at: 5s, do: enrol, on: b2, hostname: web1.b2.example.com}
+  - {at: 5s, do: enroll, on: b2, hostname: web1.b2.example.com}
   - {at: 10s, do: publish, on: b1, says: one}
   - {at: 25s, fault: clone, bolt: b2, as: twin}
   - {at: 25s, fault: power-cut, bolt: twin, until: 67s}

@@ -7,7 +7,7 @@ settle: 2m26s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 31s, do: enrol, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
   - {at: 40s, do: publish, on: b1, says: before the authors, dry_run: first}
   - {at: 45s, do: set-authors, on: b1, keys: [anna-2, carol, dan, erin], need: 2}
   - {at: 56s306ms, fault: keep-image, bolt: b2, as: b2-at-167683}

@@ -6,7 +6,7 @@ settle: 2m
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 10s, do: enrol, on: b1, hostname: web1.b1.example.com}
+  - {at: 10s, do: enroll, on: b1, hostname: web1.b1.example.com}
   - {at: 30s, do: backup, bolt: b2, as: before}
   - {at: 31s, do: reassign, on: b1, envoy: web1.b1.example.com, from: b1, to: b2}
   - {at: 60s, do: reassign, on: b1, envoy: web1.b1.example.com, from: b2, to: b1}

@@ -7,9 +7,9 @@ settle: 3m10s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 20s, do: enrol, on: b1, envoys: 22, hostname: "crowd{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 5, hostname: "web{n}.b2.example.com"}
-  - {at: 32s, do: enrol, on: b3, envoys: 8, hostname: "web{n}.b3.example.com"}
+  - {at: 20s, do: enroll, on: b1, envoys: 22, hostname: "crowd{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 5, hostname: "web{n}.b2.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 8, hostname: "web{n}.b3.example.com"}
   - {at: 1m362ms, fault: crash, bolt: b2, until: 1m11s862ms}
   - {at: 1m362ms, fault: crash, bolt: b3, until: 2m1s722ms}
   - {at: 1m533ms, do: drain, on: b1, bolt: b1}

@@ -7,8 +7,8 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
   - {at: 1m29s383ms, do: publish-crates, on: b1, says: at 1m29s383ms, lines: [{match: web1.*, crates: []}, {match: "*", crates: []}], without: ["line /etc/db.conf: pass"], edition: 4}
   - {at: 1m30s383ms, fault: keep-image, bolt: b2, as: slow-b2-89383}
   - {at: 1m30s483ms, do: publish-crates, on: b1, says: after slow-b2-89383, lines: [{match: "*", crates: [assets]}], without: [directory /opt/base], edition: 47}

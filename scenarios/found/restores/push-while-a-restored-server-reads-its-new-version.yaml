@@ -4,7 +4,7 @@ seed: 99001868
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s
 steps:
-  - {at: 30s, do: enrol, on: b1, envoys: 8, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 8, hostname: "web{n}.b1.example.com"}
   - {at: 1m12s919ms, do: publish-crates, on: b1, says: at 1m12s919ms, lines: [{match: db*, crates: [web, accounts, db], port: 81}, {match: "*", crates: [base]}], without: [command init, user deploy, "line /etc/my.cnf: port= in mysqld"], edition: 0}
   - {at: 1m13s919ms, fault: keep-image, bolt: b1, as: slow-b1-72919}
   - {at: 1m14s19ms, do: publish-crates, on: b1, says: after slow-b1-72919, lines: [{match: "*", crates: [assets]}], without: [], edition: 46}

@@ -5,7 +5,7 @@ bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
   - {at: 50s, do: publish, on: b3, says: to be read}
   - {at: 1m2s510ms, do: edit, envoys: "*"}
   - {at: 1m7s510ms, do: edit, envoys: "*"}

@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 2m12s107ms, do: enrol, on: b1, envoys: 3, hostname: "at132107-{n}.b2.example.com"}
+  - {at: 2m12s107ms, do: enroll, on: b1, envoys: 3, hostname: "at132107-{n}.b2.example.com"}
   - {at: 3m22s123ms, fault: clone, bolt: b1, as: clone-202123}
   - {at: 3m39s58ms, fault: agent-keep-image, envoys: "*", as: agents-at-291630}
   - {at: 3m54s426ms, do: drain, on: b2, bolt: b2, rate: 1}

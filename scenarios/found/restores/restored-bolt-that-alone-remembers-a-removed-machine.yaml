@@ -5,9 +5,9 @@ bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
-  - {at: 32s, do: enrol, on: b3, envoys: 1, hostname: "web{n}.b3.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 1, hostname: "web{n}.b3.example.com"}
   - {at: 43s326ms, fault: keep-image, bolt: b3, as: b3-at-71153}
   - {at: 47s883ms, fault: keep-image, bolt: b1, as: b1-at-69676}
   - {at: 1m, do: rebalance, on: b1}
@@ -49,7 +49,7 @@ steps:
   - {at: 5m54s855ms, do: takeover, on: b1, bolt: b3}
   - {at: 6m5s114ms, fault: old-image, bolt: b3, image: b3-at-365114}
   - {at: 6m20s114ms, do: admit, bolts: b4, by: b1}
-  - {at: 6m20s493ms, do: enrol, on: b1, envoys: 1, hostname: "at380493-{n}.b1.example.com"}
+  - {at: 6m20s493ms, do: enroll, on: b1, envoys: 1, hostname: "at380493-{n}.b1.example.com"}
   - {at: 6m21s589ms, do: drain, on: b4, bolt: b4, rate: 50}
   - {at: 6m22s448ms, fault: agent-crash, envoys: "*", until: 6m53s384ms}
   - {at: 6m27s448ms, do: remove, on: b4, bolt: b3}
@@ -58,7 +58,7 @@ steps:
   - {at: 6m43s448ms, do: push, on: b4, envoys: "*"}
   - {at: 6m46s448ms, do: compare-answers, on: b4, source: fanout}
   - {at: 7m448ms, do: rollback, on: b1, version: "1", push: true}
-  - {at: 7m13s448ms, do: enrol, on: b1, envoys: 2, hostname: "at433448-{n}.b1.example.com"}
+  - {at: 7m13s448ms, do: enroll, on: b1, envoys: 2, hostname: "at433448-{n}.b1.example.com"}
   - {at: 7m14s301ms, fault: lost-answer, envoys: at380493-1.b1.example.com, until: 7m19s, says: placed}
   - {at: 7m19s, fault: stop, bolt: b3}
   - {at: 7m49s, do: remove, on: b1, bolt: b2, recovery: true}

@@ -4,18 +4,18 @@ seed: 55228
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s
 steps:
-  - {at: 30s, do: enrol, on: b1, envoys: 7, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 7, hostname: "web{n}.b1.example.com"}
   - {at: 59s, do: make-token, on: b1, as: t1x60000, hostnames: t1x60000-*, uses: 1, ttl: 2m}
   - {at: 59s1ms, do: make-token, on: b1, as: t4x60001, hostnames: t4x60001-*, uses: 1, ttl: 2m}
-  - {at: 1m, do: enrol-with, enrollment_token: t1x60000, hostname: "t1x60000-2-{n}.b1.example.com", envoys: 2, via: b1}
+  - {at: 1m, do: enroll-with, enrollment_token: t1x60000, hostname: "t1x60000-2-{n}.b1.example.com", envoys: 2, via: b1}
   - {at: 1m1ms, do: backup, bolt: b1, as: at-60001}
-  - {at: 1m953ms, do: enrol, on: b1, hostname: web1.b1.example.com}
-  - {at: 1m1s112ms, do: enrol-with, enrollment_token: t4x60001, hostname: "t4x60001-5-{n}.b1.example.com", envoys: 1}
+  - {at: 1m953ms, do: enroll, on: b1, hostname: web1.b1.example.com}
+  - {at: 1m1s112ms, do: enroll-with, enrollment_token: t4x60001, hostname: "t4x60001-5-{n}.b1.example.com", envoys: 1}
   - {at: 1m5s591ms, do: make-token, on: b1, as: t8x66591, hostnames: web7.b1.example.com, uses: 1, ttl: 2m}
   - {at: 1m5s922ms, do: invite, on: b1, as: queued-65922}
   - {at: 1m6s591ms, do: take-out, on: b1, envoy: web7.b1.example.com, replace: false, by_key: false}
   - {at: 1m6s922ms, fault: disk-slow, bolt: b1, by: 200ms, until: 1m7s922ms}
-  - {at: 1m7s598ms, do: enrol-with, enrollment_token: t8x66591, hostname: web7.b1.example.com, via: b1, reinstalled: true}
+  - {at: 1m7s598ms, do: enroll-with, enrollment_token: t8x66591, hostname: web7.b1.example.com, via: b1, reinstalled: true}
   - {at: 1m9s304ms, do: make-token, on: b1, as: t9x70304, hostnames: t9x70304-*, uses: 1, ttl: 1m}
   - {at: 1m10s304ms, do: backup, bolt: b1, as: at-70304}
   - {at: 1m12s372ms, do: take-out, on: b1, envoy: web7.b1.example.com, replace: false, by_key: false}

@@ -4,7 +4,7 @@ seed: 2016
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s
 steps:
-  - {at: 30s, do: enrol, on: b1, envoys: 5, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 5, hostname: "web{n}.b1.example.com"}
   - {at: 50s, do: publish, on: b1, says: to be read}
   - {at: 55s550ms, fault: keep-image, bolt: b1, as: b1-at-98310}
   - {at: 1m6s565ms, do: publish, on: b1, says: at 1m6s565ms}

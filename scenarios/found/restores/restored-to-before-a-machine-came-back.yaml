@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 31s, do: enrol, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
   - {at: 1m5s353ms, do: pin, on: b2, hostname: web1.b2.example.com, to: b1}
   - {at: 1m5s386ms, do: rebalance, on: b2, rate: 50}
   - {at: 1m15s254ms, do: make-token, on: b2, as: t6x76254, hostnames: t6x76254-*, uses: 1}

@@ -9,7 +9,7 @@ steps:
   - {at: 1m39s526ms, do: grow, bolt: b1}
   - {at: 1m40s26ms, do: found, on: b1}
   - {at: 1m41s26ms, do: admit, bolts: b2, by: b1}
-  - {at: 1m48s802ms, do: enrol, on: b2, envoys: 4, hostname: "slow108802-{n}.b2.example.com", dry_run: first}
+  - {at: 1m48s802ms, do: enroll, on: b2, envoys: 4, hostname: "slow108802-{n}.b2.example.com", dry_run: first}
   - {at: 1m50s802ms, do: pin, on: b2, hostname: slow108802-4.b2.example.com, to: b1}
   - {at: 1m51s802ms, do: rebalance, on: b1, rate: 1}
   - {at: 2m3s189ms, do: restore, bolt: b1, backup: at-60002, keep_config: false}

@@ -7,7 +7,7 @@ settle: 2m
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
   - {at: 40s, do: publish, on: b2, says: old}
   - {at: 60s, fault: keep-image, bolt: b2, as: before}
   - {at: 63s, fault: delay, by: 1500ms..2s, from: b2, until: 85s}

@@ -7,7 +7,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 2, hostname: "web{n}.b3.example.com", dry_run: first}
+  - {at: 32s, do: enroll, on: b3, envoys: 2, hostname: "web{n}.b3.example.com", dry_run: first}
   - {at: 1m, do: publish-crates, on: b2, says: at 1m, lines: [{match: web2.*, crates: [assets]}], without: [file /etc/db.tuning, package curl, command init], edition: 36, dry_run: first}
   - {at: 4m35s, fault: pause, bolt: b2, until: 6m35s}
   - {at: 4m35s, do: publish, on: b3, says: for machines in trouble}

@@ -7,7 +7,7 @@ settle: 8m
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 31s, do: enrol, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
   - {at: 3m11s, do: publish-crates, on: b4, says: ports, lines: [{match: web1.b2.example.com, port: 8003, crates: [web]}, {match: web1.b4.example.com, port: 8003, crates: [web]}, {match: "*", port: 8003, crates: [web]}], edition: 3, leave_behind: true}
   - {at: 3m36s, fault: isolate, bolts: b2, until: 3m56s500ms}
   - {at: 3m41s, do: publish-crates, on: b2, says: ports, lines: [{match: web1.b2.example.com, port: 8004, crates: [web]}, {match: web1.b4.example.com, port: 8004, crates: [web]}, {match: "*", port: 8004, crates: [web]}], edition: 4, plan: {waves: [{match: [web1.b2.example.com]}, rest]}, leave_behind: true}

@@ -7,7 +7,7 @@ settle: 3m
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 10s, do: enrol, on: b2, envoys: 260, hostname: "web{n}.b2.example.com"}
+  - {at: 10s, do: enroll, on: b2, envoys: 260, hostname: "web{n}.b2.example.com"}
   - {at: 20s, do: publish, on: b1, says: old}
   - {at: 60s, do: publish, on: b1, says: new, plan: {waves: [rest], bake: 1m}}
   - {at: 125s, do: drain, on: b2, bolt: b2, rate: 50, to: b3}

@@ -7,8 +7,8 @@ settle: 6m2s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
-  - {at: 33s, do: enrol, on: b4, envoys: 2, hostname: "web{n}.b4.example.com", dry_run: first}
+  - {at: 32s, do: enroll, on: b3, envoys: 2, hostname: "web{n}.b3.example.com"}
+  - {at: 33s, do: enroll, on: b4, envoys: 2, hostname: "web{n}.b4.example.com", dry_run: first}
   - {at: 45s, do: install-servers, bolts: [b1, b2, b3, b4], version: 0.10.0}
   - {at: 59s183ms, do: publish-crates, on: b4, says: ports, lines: [{match: web2.b3.example.com, port: 8002, crates: [web]}, {match: web2.b4.example.com, port: 8002, crates: [web]}, {match: web1.b3.example.com, port: 8002, crates: [web]}, {match: "*", port: 8002, crates: [web]}], edition: 2, plan: {waves: [{canaries: 1}, {share: 25%}, rest]}, confirm: 300ms, dry_run: first}
   - {at: 1m48s953ms, fault: move, bolts: b3}

@@ -5,8 +5,8 @@ settle: 3m
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 10s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
-  - {at: 11s, do: enrol, on: b2, envoys: 4, hostname: "db{n}.b2.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 11s, do: enroll, on: b2, envoys: 4, hostname: "db{n}.b2.example.com"}
   - {at: 20s, do: publish, on: b1, says: old}
   - {at: 40s, fault: crash, bolt: b2, until: 80s}
   - {at: 70s, do: publish, on: b1, says: new, plan: {waves: [{match: ["web*.b1.example.com"]}, {rest: true, bake: 30m}]}}

@@ -5,7 +5,7 @@ settle: 6m
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 30s, do: enrol, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
+  - {at: 30s, do: enroll, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
   - {at: 31s, do: publish, on: b1, says: old}
   - {at: 1m, do: publish, on: b1, says: new, plan: {waves: [rest]}}
   - {at: 1m10s, do: publish, on: b2, says: other}

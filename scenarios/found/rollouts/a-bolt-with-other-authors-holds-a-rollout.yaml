@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com", dry_run: first}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com", dry_run: first}
   - {at: 1m3s927ms, do: admit, bolts: b3, by: b2, dry_run: first}
   - {at: 1m4s214ms, do: set-authors, on: b2, keys: [anna, anna-2, bob, carol, dan, erin], need: 2}
   - {at: 1m4s214ms, do: set-authors, on: b3, keys: [anna, anna-2, bob, carol, dan], need: 2}

@@ -11,10 +11,10 @@ steps:
   - {at: 29s698ms, do: pin, on: b2, hostname: before29998.example.org, to: b2}
   - {at: 29s998ms, fault: keep-image, bolt: b2, as: thief-90641}
   - {at: 29s998ms, do: mark, bolt: b2, as: thief-90641}
-  - {at: 30s, do: enrol, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
-  - {at: 32s, do: enrol, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
-  - {at: 33s, do: enrol, on: b4, envoys: 2, hostname: "web{n}.b4.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
+  - {at: 33s, do: enroll, on: b4, envoys: 2, hostname: "web{n}.b4.example.com"}
   - {at: 36s, do: publish-crates, on: b3, says: ports, lines: [{match: web1.b5.example.com, port: 8001, crates: [web]}, {match: web3.b3.example.com, port: 8001, crates: [web]}, {match: web1.b3.example.com, port: 8001, crates: [web]}, {match: "*", port: 8001, crates: [web]}], edition: 1, dry_run: first}
   - {at: 38s, fault: agent-crash, envoys: web1.b2.example.com, until: 1m6s542ms}
   - {at: 46s987ms, fault: keep-image, bolt: b1, as: backup-b1-84187}

@@ -6,8 +6,8 @@ settle: 2m30s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
-  - {at: 32s, do: enrol, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
   - {at: 1m207ms, fault: stream-cut, until: 2m9s}
   - {at: 1m28s972ms, do: promote, on: b2}
   - {at: 2m44s, do: publish-crates, on: b2, says: ports, lines: [{match: web3.b3.example.com, port: 8005, crates: [web, checks]}, {match: web1.b1.example.com, port: 8005, crates: [web, checks]}, {match: db2.b1.example.com, port: 8005, crates: [web, checks]}, {match: "*", port: 8005, crates: [web, checks]}], edition: 5}

@@ -7,7 +7,7 @@ settle: 3m
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
   - {at: 60s, do: publish-crates, on: b2, says: ports, lines: [{match: "*", port: 8002, crates: [web, checks]}]}
   - {at: 75s, do: publish-crates, on: b2, says: ports, lines: [{match: "*", port: 8003, crates: [web, checks]}], plan: {waves: [{match: [web1.*]}, rest], bake: 1m}, harm: {does: fails, resource: file /etc/site.conf, contains: listen 8003;, shows_in: health site}}
   - {at: 85s, do: publish-crates, on: b2, says: ports, lines: [{match: "*", port: 8003, crates: [web]}], plan: {waves: [{match: [web1.*, web2.*]}, rest], bake: 2m}}

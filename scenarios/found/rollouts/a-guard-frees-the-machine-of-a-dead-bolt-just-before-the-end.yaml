@@ -8,7 +8,7 @@ settle: 6m
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 10s, do: enrol, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
+  - {at: 10s, do: enroll, on: b2, envoys: 1, hostname: "web{n}.b2.example.com"}
   - {at: 20s, do: publish, on: b1, says: old}
   - {at: 102s, do: publish, on: b2, says: bad, plan: {waves: [rest], guard: 10m}, harm: {does: cuts-off}}
   - {at: 110s, fault: power-cut, bolt: b2}

@@ -7,9 +7,9 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 6, hostname: "web{n}.b1.example.com", dry_run: first}
-  - {at: 32s, do: enrol, on: b3, envoys: 1, hostname: "web{n}.b3.example.com", dry_run: first}
-  - {at: 33s, do: enrol, on: b4, envoys: 5, hostname: "web{n}.b4.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 6, hostname: "web{n}.b1.example.com", dry_run: first}
+  - {at: 32s, do: enroll, on: b3, envoys: 1, hostname: "web{n}.b3.example.com", dry_run: first}
+  - {at: 33s, do: enroll, on: b4, envoys: 5, hostname: "web{n}.b4.example.com"}
   - {at: 1m, do: publish-crates, on: b4, says: ports, lines: [{match: web6.b1.example.com, port: 8002, crates: [web, checks]}, {match: web1.b4.example.com, port: 8002, crates: [web, checks]}, {match: web2.b4.example.com, port: 8002, crates: [web, checks]}, {match: "*", port: 8002, crates: [web, checks]}], edition: 2}
   - {at: 1m8s74ms, do: set-authors, on: b3, keys: [anna, anna-2, bob, carol, dan], need: 1, dry_run: first}
   - {at: 2m53s, do: publish-crates, on: b4, says: ports, lines: [{match: web6.b1.example.com, port: 8005, crates: [web, checks]}, {match: web1.b4.example.com, port: 8005, crates: [web, checks]}, {match: web2.b4.example.com, port: 8005, crates: [web, checks]}, {match: "*", port: 8005, crates: [web, checks]}], edition: 5}

@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 6, hostname: "web{n}.b3.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 6, hostname: "web{n}.b3.example.com"}
   - {at: 59s663ms, do: publish-crates, on: b4, says: ports, lines: [{match: web1.b2.example.com, port: 8002, crates: [web]}, {match: web1.b4.example.com, port: 8002, crates: [web]}, {match: "*", port: 8002, crates: [web]}], edition: 2, staged: true, harm: {does: restarts, resource: file /etc/site.conf, contains: listen 8002;, after: 4s, envoys: "*"}}
   - {at: 1m11s173ms, do: publish-crates, on: b2, says: ports, lines: [{match: web1.b2.example.com, port: 8002, crates: [web]}, {match: web1.b4.example.com, port: 8003, crates: [web]}, {match: "*", port: 8002, crates: [web]}], edition: 3, plan: {waves: [{canaries: 2}, {match: [web1.*]}, {match: [web1.*]}, rest], bake: 24s}, dry_run: first}
   - {at: 1m13s996ms, do: freeze, on: b3, pattern: web1.*}

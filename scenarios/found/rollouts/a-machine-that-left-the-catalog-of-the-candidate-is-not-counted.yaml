@@ -8,7 +8,7 @@ settle: 2m30s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 5, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 5, hostname: "web{n}.b1.example.com"}
   - {at: 1m34s966ms, do: publish-crates, on: b3, says: ports, lines: [{match: web3.b4.example.com, port: 8001, crates: [web]}, {match: web5.b3.example.com, port: 8001, crates: [web]}, {match: web6.b3.example.com, port: 8001, crates: [web]}, {match: "*", port: 8001, crates: [web]}], edition: 1, leave_behind: true}
   - {at: 1m36s973ms, do: publish-crates, on: b1, says: at 40s bad, lines: [{match: "*", crates: [assets], port: 83}], without: [], edition: 2}
   - {at: 1m40s873ms, do: publish-crates, on: b1, says: ports, lines: [{match: web3.b4.example.com, port: 8001, crates: [web]}, {match: web5.b3.example.com, port: 8001, crates: [web]}, {match: web6.b3.example.com, port: 8002, crates: [web]}, {match: "*", port: 8001, crates: [web]}], edition: 2, plan: {waves: [{match: [none.*]}, {match: [web2.*], bake: 20s}, rest], bake: 15s}, leave_behind: true}

@@ -5,8 +5,8 @@ settle: 2m
 steps:
   - {at: 1s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: [b2], by: b1}
-  - {at: 5s, do: enrol, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
-  - {at: 6s, do: enrol, on: b1, envoys: 3, hostname: "db{n}.b1.example.com"}
+  - {at: 5s, do: enroll, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
+  - {at: 6s, do: enroll, on: b1, envoys: 3, hostname: "db{n}.b1.example.com"}
   - {at: 10s, do: publish, on: b1, says: one}
   - {at: 40s, fault: crash, bolt: b1, until: 4m10s}
   - {at: 55s, do: promote, on: b2}

@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
   - {at: 1m15s, do: publish-crates, on: b4, says: ports, lines: [{match: web3.b2.example.com, port: 8003, crates: [web, checks]}, {match: web2.b1.example.com, port: 8003, crates: [web, checks]}, {match: web2.b2.example.com, port: 8003, crates: [web, checks]}, {match: "*", port: 8003, crates: [web, checks]}], edition: 3, plan: {waves: [{canaries: 1}, rest], bake: 10s, guard: 30s}, harm: {does: cuts-off, resource: file /etc/site.conf, contains: listen 8003;, after: 15s, envoys: "*"}}
   - {at: 1m21s410ms, do: mark, bolt: b3, as: b3-until-81410}
   - {at: 1m26s52ms, do: remove-signed, on: b4, bolt: b3, cut: b3-until-81410, via: b2}

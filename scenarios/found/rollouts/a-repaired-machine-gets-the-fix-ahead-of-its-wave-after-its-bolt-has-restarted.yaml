@@ -3,7 +3,7 @@ about: A version had cut it off. It is released before its turn in the rollout o
 bolts: {count: 1, tier1: 5s, checkin: 10s}
 steps:
   - {at: 0s, do: found, on: b1}
-  - {at: 10s, do: enrol, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
   - {at: 20s, do: publish, on: b1, says: old}
   - {at: 60s, do: publish, on: b1, says: bad, plan: {waves: [{match: [web1.*]}, rest]}, harm: {does: cuts-off}}
   - {at: 150s, do: vigo-hold, envoys: web1.b1.example.com}

@@ -6,10 +6,10 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 7, hostname: "web{n}.b3.example.com"}
-  - {at: 33s, do: enrol, on: b4, envoys: 8, hostname: "web{n}.b4.example.com"}
-  - {at: 34s, do: enrol, on: b5, envoys: 8, hostname: "web{n}.b5.example.com"}
-  - {at: 1m604ms, do: enrol, on: b3, envoys: 4, hostname: "slow60604-{n}.b3.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 7, hostname: "web{n}.b3.example.com"}
+  - {at: 33s, do: enroll, on: b4, envoys: 8, hostname: "web{n}.b4.example.com"}
+  - {at: 34s, do: enroll, on: b5, envoys: 8, hostname: "web{n}.b5.example.com"}
+  - {at: 1m604ms, do: enroll, on: b3, envoys: 4, hostname: "slow60604-{n}.b3.example.com"}
   - {at: 1m3s267ms, do: publish-crates, on: b3, says: ports, lines: [{match: web4.b4.example.com, port: 8002, crates: [web]}, {match: web6.b4.example.com, port: 8002, crates: [web]}, {match: "*", port: 8002, crates: [web]}], edition: 2, plan: {waves: [rest]}, harm: {does: restarts, resource: file /etc/site.conf, contains: listen 8002;, after: 4s, envoys: "*"}}
   - {at: 2m56s, do: tend-rollout, on: b3, halted: resume}
   - {at: 3m36s, do: tend-rollout, on: b3, halted: resume}

@@ -7,8 +7,8 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b1, envoys: 1, hostname: "db{n}.b1.example.com", beside: b2}
+  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b1, envoys: 1, hostname: "db{n}.b1.example.com", beside: b2}
   - {at: 1m15s, do: publish-crates, on: b2, says: ports, lines: [{match: web1.b1.example.com, port: 8003, crates: [web, checks]}, {match: db1.b1.example.com, port: 8003, crates: [web, checks]}, {match: "*", port: 8003, crates: [web, checks]}], edition: 3, plan: {waves: [{match: [web1.*]}, rest], bake: 1m, guard: 15s}, dry_run: first}
   - {at: 1m25s, do: publish-crates, on: b2, says: ports, lines: [{match: web1.b1.example.com, port: 8004, crates: [web, checks]}, {match: db1.b1.example.com, port: 8004, crates: [web, checks]}, {match: "*", port: 8004, crates: [web, checks]}], edition: 4, plan: {waves: [{match: [web1.*]}, rest], bake: 1m, guard: 15s}}
   - {at: 2m16s, do: publish-crates, on: b1, says: ports, lines: [{match: web1.b1.example.com, port: 8005, crates: [web, checks]}, {match: db1.b1.example.com, port: 8005, crates: [web, checks]}, {match: "*", port: 8005, crates: [web, checks]}], edition: 5}

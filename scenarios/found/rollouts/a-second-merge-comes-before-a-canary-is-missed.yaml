@@ -5,7 +5,7 @@ settle: 4m
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 10s, do: enrol, on: [b1, b2], envoys: 2, hostname: "web{n}.{name}.example.com"}
+  - {at: 10s, do: enroll, on: [b1, b2], envoys: 2, hostname: "web{n}.{name}.example.com"}
   - {at: 20s, do: publish, on: b1, says: old}
   - {at: 60s, do: publish, on: b1, says: bad, staged: true, harm: {does: cuts-off}}
   - {at: 70s, do: publish, on: b1, says: bad2, staged: true, harm: {does: cuts-off}}

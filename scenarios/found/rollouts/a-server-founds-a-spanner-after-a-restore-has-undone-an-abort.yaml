@@ -4,7 +4,7 @@ seed: 130000272
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s
 steps:
-  - {at: 30s, do: enrol, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
   - {at: 36s, do: publish-crates, on: b1, says: ports, lines: [{match: web4.b1.example.com, port: 8001, crates: [web]}, {match: web2.b1.example.com, port: 8001, crates: [web]}, {match: "*", port: 8001, crates: [web]}], edition: 1, dry_run: first}
   - {at: 55s753ms, do: publish-crates, on: b1, says: ports, lines: [{match: web4.b1.example.com, port: 8002, crates: [web]}, {match: web2.b1.example.com, port: 8002, crates: [web]}, {match: "*", port: 8002, crates: [web]}], edition: 2, plan: {waves: [{canaries: 1}, {share: 25%}, rest], bake: 20s}, confirm: 300ms}
   - {at: 1m9s552ms, fault: keep-image, bolt: b1, as: b1-at-291257}

@@ -6,7 +6,7 @@ settle: 2m
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 5s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 5s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
   - {at: 10s, do: publish, on: b1, says: one}
   - {at: 20s, do: set-authors, on: b1, keys: [anna, carol], need: 1}
   - {at: 40s, fault: partition, groups: [[b1], [b2]], until: 60s}

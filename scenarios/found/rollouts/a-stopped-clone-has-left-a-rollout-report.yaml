@@ -6,8 +6,8 @@ settle: 2m42s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 1, hostname: "web{n}.b3.example.com"}
-  - {at: 33s, do: enrol, on: b4, envoys: 3, hostname: "web{n}.b4.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 1, hostname: "web{n}.b3.example.com"}
+  - {at: 33s, do: enroll, on: b4, envoys: 3, hostname: "web{n}.b4.example.com"}
   - {at: 57s171ms, do: publish-crates, on: b4, says: ports, lines: [{match: web1.b2.example.com, port: 8001, crates: [web]}, {match: web1.b3.example.com, port: 8000, crates: [web]}, {match: "*", port: 8000, crates: [web]}], edition: 1, plan: {waves: [{canaries: 1, bake: 32s}, {match: [web1.*], bake: 24s}, {share: 10%}, rest], tolerate: 50%}}
   - {at: 1m, fault: crash-at-write, bolt: b1, moment: after-sync, until: 1m851ms}
   - {at: 1m10s628ms, fault: flood, bolt: b3, rows: 30}

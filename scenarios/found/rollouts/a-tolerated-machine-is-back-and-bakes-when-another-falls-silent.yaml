@@ -7,8 +7,8 @@ settle: 1m
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 10s, do: enrol, on: [b1, b2], envoys: 1, hostname: "web1.{name}.example.com"}
-  - {at: 10s, do: enrol, on: b3, hostname: db1.b3.example.com}
+  - {at: 10s, do: enroll, on: [b1, b2], envoys: 1, hostname: "web1.{name}.example.com"}
+  - {at: 10s, do: enroll, on: b3, hostname: db1.b3.example.com}
   - {at: 20s, do: publish, on: b1, says: old}
   - {at: 60s, do: publish, on: b1, says: new, plan: {waves: [{match: [web*], bake: 3m}, rest], tolerate: 1}}
   - {at: 70s, fault: agent-crash, envoys: web1.b1.*, until: 110s}

@@ -5,7 +5,7 @@ about: >-
 bolts: {count: 1, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 5m
 steps:
-  - {at: 5s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 5s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
   - {at: 30s, do: publish-crates, on: b1, says: ports, lines: [{match: "*", port: 8002, crates: [web, checks]}]}
   - {at: 1m15s, do: publish-crates, on: b1, says: ports, lines: [{match: "*", port: 8003, crates: [web, checks]}], plan: {waves: [rest], bake: 10s, guard: 5s}, harm: {does: cuts-off, resource: file /etc/site.conf, contains: listen 8003;, after: 15s, envoys: "*"}}
   - {at: 1m57s, do: publish-crates, on: b1, says: others, lines: [{match: web2.*, crates: [assets]}]}

@@ -5,8 +5,8 @@ settle: 2m
 steps:
   - {at: 120s, do: found, on: b1}
   - {at: 121s, do: admit, bolts: [b2], by: b1}
-  - {at: 5s, do: enrol, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
-  - {at: 6s, do: enrol, on: b1, envoys: 3, hostname: "db{n}.b1.example.com"}
+  - {at: 5s, do: enroll, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
+  - {at: 6s, do: enroll, on: b1, envoys: 3, hostname: "db{n}.b1.example.com"}
   - {at: 10s, do: publish, on: b1, says: one}
   - {at: 20s, do: publish-crates, on: b1, says: a, lines: [{match: "*", crates: [web], port: 8001}]}
   - {at: 1m, do: publish-crates, on: b1, says: two, lines: [{match: "*", crates: [web], port: 8002}], plan: {waves: [{canaries: 1}, {match: ["web*.b1.example.com"], bake: 30m}, rest]}, harm: {does: fails}}

@@ -7,12 +7,12 @@ settle: 6m
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 10s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 10s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
   - {at: 20s, do: publish, on: b1, says: old}
   # Whatever b2 announces from here on is lost.
   - {at: 99s, fault: multicast-cut, from: [b2], until: 106s}
   - {at: 99s500ms, do: claim, bolt: b2, patterns: ["*.b2.example.com", "*.b2.example.org"]}
-  - {at: 100s, do: enrol, on: b2, hostname: new.b2.example.com}
+  - {at: 100s, do: enroll, on: b2, hostname: new.b2.example.com}
   - {at: 102s, do: publish, on: b1, says: bad, plan: {waves: [{match: [new.*, web1.*]}, rest], guard: 10m}, harm: {does: cuts-off, envoys: new.*}}
   - {at: 105s, fault: power-cut, bolt: b2}
   - {at: 210s, do: takeover, on: b1, bolt: b2}

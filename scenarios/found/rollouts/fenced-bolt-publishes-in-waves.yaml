@@ -6,8 +6,8 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
-  - {at: 33s, do: enrol, on: b4, envoys: 3, hostname: "web{n}.b4.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
+  - {at: 33s, do: enroll, on: b4, envoys: 3, hostname: "web{n}.b4.example.com"}
   - {at: 1m56s376ms, fault: crash, bolt: b4, until: 3m58s876ms}
   - {at: 3m58s376ms, do: takeover, on: b1, bolt: b4}
   - {at: 5m38s, do: publish-crates, on: b1, says: ports, lines: [{match: web1.b1.example.com, port: 8004, crates: [web]}, {match: web3.b4.example.com, port: 8004, crates: [web]}, {match: "*", port: 8004, crates: [web]}], edition: 4}

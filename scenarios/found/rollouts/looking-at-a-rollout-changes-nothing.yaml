@@ -7,7 +7,7 @@ settle: 2m30s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 1, hostname: "web{n}.b3.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 1, hostname: "web{n}.b3.example.com"}
   - {at: 1m15s, do: publish-crates, on: b2, says: ports, lines: [{match: web1.b1.example.com, port: 8003, crates: [web, checks]}, {match: web1.b3.example.com, port: 8003, crates: [web, checks]}, {match: "*", port: 8003, crates: [web, checks]}], edition: 3, plan: {waves: [rest], bake: 1m, guard: 5s}, dry_run: first}
   - {at: 1m35s, fault: crash, bolt: b1, until: 2m27s201ms}
   - {at: 1m35s, fault: crash, bolt: b2, until: 2m27s201ms}

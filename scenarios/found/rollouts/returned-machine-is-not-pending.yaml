@@ -10,7 +10,7 @@ steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
   - {at: 8s, do: publish-crates, on: b1, says: a day, lines: [{match: web*, crates: [base, web, checks], port: 8000}, {match: api*, crates: [base, web, checks, accounts], port: 8000}, {match: "*", crates: [base, web], port: 8000}]}
-  - {at: 10s, do: enrol, on: [b1, b2], envoys: 1, hostname: "db{n}.{name}.example.com"}
+  - {at: 10s, do: enroll, on: [b1, b2], envoys: 1, hostname: "db{n}.{name}.example.com"}
   - {at: 12s, do: make-token, on: b1, as: web, hostnames: "web-{id}.cloud.b2.example.com", uses: 9}
   - {at: 12s, do: make-token, on: b1, as: api, hostnames: "api-{id}.cloud.b2.example.com", uses: 2}
   - {at: 14s, fault: cloud-group, until: 4m30s, enrollment_token: web, size: 8, every: 2s, boot: 5s, unhealthy: 15s}

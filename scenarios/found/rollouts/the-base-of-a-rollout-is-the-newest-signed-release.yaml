@@ -7,8 +7,8 @@ settle: 2m30s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
-  - {at: 31s, do: enrol, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
   - {at: 36s, do: publish-crates, on: b2, says: ports, lines: [{match: web2.b3.example.com, port: 8001, crates: [web]}, {match: web3.b3.example.com, port: 8001, crates: [web]}, {match: "*", port: 8001, crates: [web]}], edition: 1, leave_behind: true}
   - {at: 37s, do: set-authors, on: b2, keys: [anna, anna-2, bob, carol, dan, erin], need: 2}
   - {at: 40s, do: publish-crates, on: b1, says: at 40s, lines: [{match: web2.b1.example.com, crates: [accounts, db], port: 82}, {match: web1.*, crates: [accounts, db, assets]}, {match: web1.b1.example.com, crates: [db, accounts, web, base]}, {match: "*", crates: [base, web, accounts]}], without: [], edition: 4}

@@ -7,7 +7,7 @@ settle: 2m42s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
-  - {at: 45s, do: enrol, on: b2, envoys: 10, hostname: "full{n}.b2.example.com"}
+  - {at: 45s, do: enroll, on: b2, envoys: 10, hostname: "full{n}.b2.example.com"}
   - {at: 58s426ms, do: publish-crates, on: b2, says: ports, lines: [{match: web1.b4.example.com, port: 8002, crates: [web]}, {match: web1.b2.example.com, port: 8002, crates: [web]}, {match: web4.b3.example.com, port: 8002, crates: [web]}, {match: "*", port: 8002, crates: [web]}], edition: 2, plan: {waves: [{canaries: 1, bake: 32s}, rest], tolerate: 2}, harm: {does: fails, resource: file /etc/site.conf, contains: listen 8002;, after: 48s, envoys: "*"}}
   - {at: 1m41s182ms, do: rollout-skip, on: b5, bolt: b2}
   - {at: 2m47s, do: tend-rollout, on: b2, halted: resume}

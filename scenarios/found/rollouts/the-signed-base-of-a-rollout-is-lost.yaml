@@ -7,7 +7,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
   - {at: 37s, do: set-authors, on: b3, keys: [anna, anna-2, bob, carol, dan, erin], need: 2}
   - {at: 4m17s, do: repair, activate: true}
   - {at: 4m20s, do: publish-crates, on: b2, says: ports, lines: [{match: web1.b3.example.com, port: 8003, crates: [web]}, {match: web3.b2.example.com, port: 8003, crates: [web]}, {match: "*", port: 8003, crates: [web]}], edition: 3}

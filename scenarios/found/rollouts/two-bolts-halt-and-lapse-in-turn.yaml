@@ -7,10 +7,10 @@ steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
   - {at: 8s, do: publish-crates, on: b1, says: "a day", lines: [{match: "web*", crates: [base, web, checks], port: 8000}, {match: "db*", crates: [base, web, checks], port: 8000}]}
-  - {at: 10s, do: enrol, on: [b1, b2], envoys: 6, hostname: "web{n}.{name}.example.com"}
-  - {at: 10s, do: enrol, on: [b1, b2], envoys: 6, hostname: "db{n}.{name}.example.com"}
+  - {at: 10s, do: enroll, on: [b1, b2], envoys: 6, hostname: "web{n}.{name}.example.com"}
+  - {at: 10s, do: enroll, on: [b1, b2], envoys: 6, hostname: "db{n}.{name}.example.com"}
   - {at: 12s, do: make-token, on: b1, as: group, hostnames: "web-{id}.group.b1.example.com", uses: 8}
-  - {at: 14s, do: enrol-with, enrollment_token: group, envoys: 5, hostname: "{id}"}
+  - {at: 14s, do: enroll-with, enrollment_token: group, envoys: 5, hostname: "{id}"}
   - {at: 20s, fault: resource-fails, envoys: "db5.b1.example.com", resource: "symlink /opt/now"}
   - {at: 50s, fault: machines-retire, until: 3m30s, rate: "1/2m30s", after: 40s}
   - {at: 1m, do: publish-crates, on: b2, says: "a day", lines: [{match: "web*", crates: [base, web, checks], port: 8001}, {match: "db*", crates: [base, web, checks], port: 8001}], staged: true}

@@ -6,7 +6,7 @@ settle: 2m26s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 30s, do: enrol, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
   - {at: 45s818ms, do: pin, on: b2, hostname: before46118.example.org, to: b2}
   - {at: 46s118ms, fault: keep-image, bolt: b2, as: thief-60000}
   - {at: 46s118ms, do: mark, bolt: b2, as: thief-60000}

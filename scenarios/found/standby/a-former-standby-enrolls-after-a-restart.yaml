@@ -9,6 +9,6 @@ steps:
   - {at: 70s, do: admit, bolts: b4, by: b2}
   - {at: 90s, fault: stop, bolt: b1}
   - {at: 2m, fault: restart, bolt: b2}
-  - {at: 3m, do: enrol-hosts, on: b2, hostnames: [web1.b2.example.com]}
+  - {at: 3m, do: enroll-hosts, on: b2, hostnames: [web1.b2.example.com]}
 expect:
   - {at: 4m, expect: {on: b2, counted: 1}}

@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
-  - {at: 33s, do: enrol, on: b4, envoys: 3, hostname: "web{n}.b4.example.com", dry_run: first}
+  - {at: 33s, do: enroll, on: b4, envoys: 3, hostname: "web{n}.b4.example.com", dry_run: first}
   - {at: 50s, do: publish, on: b4, says: to be read, dry_run: first}
   - {at: 1m23s370ms, do: reassign, on: b3, envoy: web3.b4.example.com, from: b4, to: b3}
   - {at: 1m24s147ms, fault: power-cut, bolt: b4, until: 2m11s370ms}

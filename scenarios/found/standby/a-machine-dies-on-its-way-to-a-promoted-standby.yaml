@@ -8,7 +8,7 @@ steps:
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 20s, do: publish, on: b1, says: hello}
   - {at: 40s, fault: partition, groups: [[b1], [b2]], until: 70s}
-  - {at: 42s, do: enrol, on: b1, hostname: web1.b1.example.com}
+  - {at: 42s, do: enroll, on: b1, hostname: web1.b1.example.com}
   - {at: 60s, fault: crash, bolt: b1, until: 4m}
   - {at: 62s, fault: agent-crash, envoys: "*", until: 100s}
   - {at: 90s, do: promote, on: b2}

@@ -5,8 +5,8 @@ settle: 2m
 steps:
   - {at: 120s, do: found, on: b1}
   - {at: 121s, do: admit, bolts: [b2], by: b1}
-  - {at: 5s, do: enrol, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
-  - {at: 6s, do: enrol, on: b1, envoys: 3, hostname: "db{n}.b1.example.com"}
+  - {at: 5s, do: enroll, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
+  - {at: 6s, do: enroll, on: b1, envoys: 3, hostname: "db{n}.b1.example.com"}
   - {at: 10s, do: publish, on: b1, says: one}
   - {at: 40s, do: hold, on: b1, envoy: db1.b1.example.com, for: 7d}
   - {at: 50s, fault: agent-crash, envoys: db1.b1.example.com, until: 200s}

@@ -7,10 +7,10 @@ steps:
   - {at: 1s, do: admit, bolts: b2, by: b1}
   - {at: 10s, do: make-token, on: b1, as: t1, hostnames: "*"}
   - {at: 11s, do: make-token, on: b1, as: t2, hostnames: "*"}
-  - {at: 15s, do: enrol-with, enrollment_token: t1, hostname: x.b1.example.com}
+  - {at: 15s, do: enroll-with, enrollment_token: t1, hostname: x.b1.example.com}
   - {at: 70s, fault: power-cut, bolt: b1}
   - {at: 100s, do: promote, on: b2}
   - {at: 170s, do: take-out, on: b2, envoy: x.b1.example.com, replace: true}
-  - {at: 180s, do: enrol-with, enrollment_token: t1, hostname: x.b1.example.com, via: b2, reinstalled: true}
+  - {at: 180s, do: enroll-with, enrollment_token: t1, hostname: x.b1.example.com, via: b2, reinstalled: true}
 expect:
   - finally: {on: b2, serves: 1}

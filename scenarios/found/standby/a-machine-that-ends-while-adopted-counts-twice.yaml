@@ -8,7 +8,7 @@ steps:
   - {at: 1s, do: admit, bolts: [b2], by: b1}
   - {at: 12s, do: make-token, on: b2, as: group, hostnames: "web-{id}.group.b1.example.com", uses: 2, dry_run: first}
   - {at: 12s, do: make-token, on: b1, as: batch, hostnames: "web-{id}.batch.b1.example.com", uses: 100, dry_run: first}
-  - {at: 14s, do: enrol-with, enrollment_token: group, envoys: 2, hostname: "{id}"}
+  - {at: 14s, do: enroll-with, enrollment_token: group, envoys: 2, hostname: "{id}"}
   - {at: 50s, fault: machines-retire, until: 2m38s, rate: 1/2m30s, after: 5s}
   - {at: 59s500ms, do: make-token, on: b1, as: behind-60000, hostnames: "*", uses: 3}
   - {at: 1m, fault: crash, bolt: b2, until: 1m10s105ms}

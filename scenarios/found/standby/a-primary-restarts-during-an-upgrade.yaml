@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 31s, do: enrol, on: b1, envoys: 3, hostname: "db{n}.b1.example.com", beside: b2}
+  - {at: 31s, do: enroll, on: b1, envoys: 3, hostname: "db{n}.b1.example.com", beside: b2}
   - {at: 45s, do: install-servers, bolts: [b1, b2], version: 0.9.1}
   - {at: 50s, do: install-agents, envoys: "*", version: 0.2.0}
   - {at: 1m6s812ms, do: upgrade, on: b2, envoys: "*", bolt: b1}

@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 31s, do: enrol, on: b1, envoys: 1, hostname: "db{n}.b1.example.com", beside: b2, dry_run: first}
+  - {at: 31s, do: enroll, on: b1, envoys: 1, hostname: "db{n}.b1.example.com", beside: b2, dry_run: first}
   - {at: 1m1s772ms, fault: partition, groups: [[b1, b3], [b2, b4, b5]], until: 2m8s214ms}
   - {at: 1m3s786ms, fault: lose-disk, bolt: b1, until: 1m17s305ms}
   - {at: 2m806ms, do: mark, bolt: b1, as: b1-before-120806}

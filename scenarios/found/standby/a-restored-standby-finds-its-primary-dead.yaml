@@ -9,7 +9,7 @@ steps:
   - {at: 1s, do: admit, bolts: [b2], by: b1}
   - {at: 55s543ms, fault: keep-image, bolt: b2, as: b2-at-157117}
   - {at: 59s, do: make-token, on: b2, as: t1x60000, hostnames: t1x60000-*, uses: 3, ttl: 1d, dry_run: first}
-  - {at: 1m, do: enrol-with, enrollment_token: t1x60000, hostname: "t1x60000-2-{n}.b2.example.com", envoys: 4}
+  - {at: 1m, do: enroll-with, enrollment_token: t1x60000, hostname: "t1x60000-2-{n}.b2.example.com", envoys: 4}
   - {at: 1m15s555ms, do: make-token, on: b1, as: spent-115555, hostnames: spent-115555-*}
   - {at: 1m55s703ms, fault: isolate, bolts: b1, until: 2m23s175ms}
   - {at: 1m59s852ms, do: promote, on: b2, without_copy: true}

@@ -7,7 +7,7 @@ settle: 3m46s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 31s, do: enrol, on: b1, envoys: 3, hostname: "db{n}.b1.example.com", beside: b2}
+  - {at: 31s, do: enroll, on: b1, envoys: 3, hostname: "db{n}.b1.example.com", beside: b2}
   - {at: 50s794ms, fault: keep-image, bolt: b2, as: b2-at-157907}
   - {at: 1m39s399ms, do: publish, on: b1, says: at 1m39s399ms on b1}
   - {at: 1m40s372ms, fault: crash, bolt: b2, until: 1m41s977ms}

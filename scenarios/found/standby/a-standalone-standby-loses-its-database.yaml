@@ -7,7 +7,7 @@ steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: invite, on: b1, as: for-b2}
   - {at: 2s, do: join, bolt: b2, with: for-b2, retry: 1s}
-  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
   - {at: 1m21s48ms, fault: move, bolts: b1}
   - {at: 1m42s955ms, fault: crash, bolt: b1, until: 1m59s825ms}
   - {at: 1m48s177ms, do: promote, on: b2}

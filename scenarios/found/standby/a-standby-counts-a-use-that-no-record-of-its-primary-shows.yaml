@@ -7,11 +7,11 @@ steps:
   - {at: 1s, do: admit, bolts: b2, by: b1}
   - {at: 10s, do: make-token, on: b1, as: t1, hostnames: "*"}
   - {at: 11s, do: make-token, on: b1, as: t2, hostnames: "*"}
-  - {at: 15s, do: enrol-with, enrollment_token: t1, hostname: x.b1.example.com}
+  - {at: 15s, do: enroll-with, enrollment_token: t1, hostname: x.b1.example.com}
   - {at: 30s, do: take-out, on: b1, envoy: x.b1.example.com}
-  - {at: 45s, do: enrol-again, enrollment_token: t2, envoys: x.b1.example.com}
+  - {at: 45s, do: enroll-again, enrollment_token: t2, envoys: x.b1.example.com}
   - {at: 70s, fault: power-cut, bolt: b1}
   - {at: 100s, do: promote, on: b2}
-  - {at: 150s, do: enrol-with, enrollment_token: t1, hostname: y.b1.example.com, via: b2}
+  - {at: 150s, do: enroll-with, enrollment_token: t1, hostname: y.b1.example.com, via: b2}
 expect:
   - finally: {on: b2, serves: 1}

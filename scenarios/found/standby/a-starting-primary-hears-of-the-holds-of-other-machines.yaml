@@ -7,7 +7,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 1m33s317ms, do: enrol, on: b2, envoys: 4, hostname: "slow93317-{n}.b2.example.com"}
+  - {at: 1m33s317ms, do: enroll, on: b2, envoys: 4, hostname: "slow93317-{n}.b2.example.com"}
   - {at: 2m5s125ms, do: vigo-hold, envoys: "*", for: 1h}
   - {at: 6m55s, fault: disk-read-only, bolt: b1, until: 8m24s}
   - {at: 6m57s, do: invite, on: b1, as: in-trouble}

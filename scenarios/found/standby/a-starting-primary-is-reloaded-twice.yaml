@@ -7,8 +7,8 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 31s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
-  - {at: 32s, do: enrol, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
   - {at: 1m, do: take-out, on: b1, envoy: web1.b2.example.com}
   - {at: 1m21ms, fault: crash, bolt: b1, until: 1m31s363ms}
   - {at: 1m23s577ms, fault: crash-at-write, bolt: b2, moment: after-sync, until: 2m30s}

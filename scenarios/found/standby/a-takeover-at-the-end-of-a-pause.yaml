@@ -6,7 +6,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 32s, do: enrol, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
   - {at: 1m38s450ms, fault: pause, bolt: b3, until: 1m54s}
   - {at: 1m38s458ms, fault: power-cut, bolt: b1, until: 1m54s}
   - {at: 1m54s, do: takeover, on: b3, bolt: b1}

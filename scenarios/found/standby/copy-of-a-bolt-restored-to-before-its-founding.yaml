@@ -5,7 +5,7 @@ bolts: {count: 2, tier1: 5s, tier2: 300s, checkin: 60s, each: {b1: {standalone: 
 settle: 6m10s
 steps:
   - {at: 29s540ms, fault: keep-image, bolt: b1, as: b1-at-61436}
-  - {at: 30s, do: enrol, on: b1, envoys: 5, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 5, hostname: "web{n}.b1.example.com"}
   - {at: 35s29ms, fault: keep-image, bolt: b1, as: b1-at-189173}
   - {at: 46s697ms, fault: keep-image, bolt: b1, as: b1-at-68044}
   - {at: 54s192ms, fault: keep-image, bolt: b1, as: b1-at-128666}

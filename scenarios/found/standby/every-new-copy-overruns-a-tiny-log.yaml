@@ -8,7 +8,7 @@ settle: 2m50s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 31s, do: enrol, on: b1, envoys: 150, hostname: "db{n}.b1.example.com", beside: b2}
+  - {at: 31s, do: enroll, on: b1, envoys: 150, hostname: "db{n}.b1.example.com", beside: b2}
   - {at: 59s317ms, do: publish-crates, on: b1, says: ports, lines: [{match: web16.b1.example.com, port: 8002, crates: [web]}, {match: web1.b1.example.com, port: 8002, crates: [web]}, {match: "*", port: 8002, crates: [web]}], edition: 2, plan: {waves: [{canaries: 2, bake: 3m}, rest], bake: 1m30s}, leave_behind: true}
   - {at: 2m24s, do: repair, activate: true}
   - {at: 2m39s, do: repair, activate: true}

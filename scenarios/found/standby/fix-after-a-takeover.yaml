@@ -5,7 +5,7 @@ bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 31s, do: enrol, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
   - {at: 1m4s985ms, fault: partition, groups: [[b1, b2], [b3]], until: 1m43s884ms}
   - {at: 1m6s779ms, do: publish, on: b3, says: at 1m6s779ms on b3}
   - {at: 1m6s991ms, fault: crash, bolt: b2, until: 1m9s496ms}

@@ -7,7 +7,7 @@ steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 500ms, do: invite, on: b1, as: for-b2}
   - {at: 1s, do: join, bolt: b2, with: for-b2}
-  - {at: 4s, do: enrol, on: b1, hostname: web3.b1.example.com, beside: b2}
+  - {at: 4s, do: enroll, on: b1, hostname: web3.b1.example.com, beside: b2}
   - {at: 8s, do: publish, on: b1, says: at 8s on b1}
   - {at: 8s101ms, fault: crash, bolt: b2, until: 10s483ms}
   - {at: 8s201ms, do: publish, on: b1, says: at 8s201ms on b1}

@@ -7,7 +7,7 @@ steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 500ms, do: invite, on: b1, as: for-b2}
   - {at: 1s, do: join, bolt: b2, with: for-b2}
-  - {at: 4s, do: enrol, on: b1, hostname: web2.b1.example.com, beside: b2}
+  - {at: 4s, do: enroll, on: b1, hostname: web2.b1.example.com, beside: b2}
   - {at: 24s244ms, do: publish, on: b1, says: at 24s244ms on b1}
   - {at: 25s627ms, fault: crash, bolt: b2, until: 27s285ms}
   - {at: 25s727ms, do: publish, on: b1, says: at 25s727ms on b1}

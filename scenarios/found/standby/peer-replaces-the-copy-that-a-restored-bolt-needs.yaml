@@ -8,11 +8,11 @@ settle: 20s
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 10s, do: enrol, on: b2, hostname: web1.b2.example.com}
+  - {at: 10s, do: enroll, on: b2, hostname: web1.b2.example.com}
   - {at: 15s, fault: keep-image, bolt: b2, as: early}
-  - {at: 16s, do: enrol, on: b2, hostname: app1.b2.example.com}
+  - {at: 16s, do: enroll, on: b2, hostname: app1.b2.example.com}
   - {at: 25s, fault: agent-crash, envoys: app1.b2.example.com}
   - {at: 30s, fault: old-image, bolt: b2, image: early}
-  - {at: 33s, do: enrol, on: b2, hostname: app1.b2.example.com}
+  - {at: 33s, do: enroll, on: b2, hostname: app1.b2.example.com}
 expect:
   - {at: 50s, expect: {envoy: app1.b2.example.com, refused: [IDENTITY_CONFLICT]}}

@@ -7,9 +7,9 @@ steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 500ms, do: invite, on: b1, as: for-b2}
   - {at: 1s, do: join, bolt: b2, with: for-b2}
-  - {at: 4s, do: enrol, on: b1, hostname: web1.b1.example.com, beside: b1}
-  - {at: 4s, do: enrol, on: b1, hostname: web2.b1.example.com, beside: b2}
-  - {at: 4s, do: enrol, on: b1, hostname: web3.b1.example.com, beside: b2}
+  - {at: 4s, do: enroll, on: b1, hostname: web1.b1.example.com, beside: b1}
+  - {at: 4s, do: enroll, on: b1, hostname: web2.b1.example.com, beside: b2}
+  - {at: 4s, do: enroll, on: b1, hostname: web3.b1.example.com, beside: b2}
   - {at: 8s, fault: keep-image, bolt: b1, as: fork-at-8000}
   - {at: 8s23ms, do: pin, on: b1, hostname: web3.b1.example.com, to: b2}
   - {at: 8s150ms, fault: crash, bolt: b2, until: 22s763ms}

@@ -6,7 +6,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}
   - {at: 10s, do: publish, on: b1, says: good}
-  - {at: 12s, do: enrol, on: b1, beside: b2, hostname: x.b1.example.com}
+  - {at: 12s, do: enroll, on: b1, beside: b2, hostname: x.b1.example.com}
   - {at: 40s, fault: isolate, bolts: b1, until: 70s}
   - {at: 60s, do: publish, on: b1, says: bad}
   - {at: 65s, fault: power-cut, bolt: b1, until: 200s}

@@ -6,7 +6,7 @@ settle: 3m30s
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}
-  - {at: 31s, do: enrol, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 3, hostname: "web{n}.b2.example.com"}
   - {at: 1m11s653ms, do: publish, on: b1, says: at 1m11s653ms}
   - {at: 1m39s53ms, do: set-authors, on: b1, keys: [anna-2, bob, carol, dan], need: 2}
   - {at: 2m3s634ms, do: compare-answers, on: b1, source: fanout}

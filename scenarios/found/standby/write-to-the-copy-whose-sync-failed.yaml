@@ -7,9 +7,9 @@ steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 500ms, do: invite, on: b1, as: for-b2}
   - {at: 1s, do: join, bolt: b2, with: for-b2}
-  - {at: 4s, do: enrol, on: b1, hostname: web1.b1.example.com, beside: b1}
-  - {at: 4s, do: enrol, on: b1, hostname: web2.b1.example.com, beside: b1}
-  - {at: 4s, do: enrol, on: b1, hostname: web3.b1.example.com, beside: b2}
+  - {at: 4s, do: enroll, on: b1, hostname: web1.b1.example.com, beside: b1}
+  - {at: 4s, do: enroll, on: b1, hostname: web2.b1.example.com, beside: b1}
+  - {at: 4s, do: enroll, on: b1, hostname: web3.b1.example.com, beside: b2}
   - {at: 7s992ms, do: pin, on: b1, hostname: web3.b1.example.com, to: b1}
   - {at: 8s, fault: lose-disk, bolt: b1, until: 12s684ms}
   - {at: 12s, do: promote, on: b2}
@@ -20,5 +20,5 @@ steps:
   - {at: 26s285ms, fault: crash, bolt: b1, until: 31s}
   - {at: 31s, do: promote, on: b2, without_copy: false}
   - {at: 31s, do: takeover, on: b2, bolt: b1}
-  - {at: 36s62ms, do: enrol, on: b2, hostname: web3.b1.example.com}
+  - {at: 36s62ms, do: enroll, on: b2, hostname: web3.b1.example.com}
   - {at: 56s, do: return, on: b1, bolt: b1}

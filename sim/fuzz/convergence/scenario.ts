@@ -75,7 +75,7 @@ export function convergenceScenario(seed: number, beginMs: number) {
 }
 
 function belongsToTopic({ event }: TimedEvent): boolean {
-  return "fault" in event ? traitsOf(event.fault).isDisaster !== true : event.do !== "enrol";
+  return "fault" in event ? traitsOf(event.fault).isDisaster !== true : event.do !== "enroll";
 }
 
 /** Rows that travel in each way: by multicast, after a heartbeat, and on all streams. Each has time to spread alone. */

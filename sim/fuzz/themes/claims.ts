@@ -141,7 +141,7 @@ function hostnameEvents(hostname: () => string, random: ScenarioRandom): EventGe
     const name = hostname();
     if (actors.envoys.has(name)) return null;
     actors.envoys.set(name, on);
-    return [{ atMs: nowMs, event: { do: "enrol", on, hostname: name } }];
+    return [{ atMs: nowMs, event: { do: "enroll", on, hostname: name } }];
   };
 
   const pin: EventGenerator = (context) => {

@@ -64,7 +64,7 @@ class EnrollmentEvents {
     const hostname = `${random.percent(8) ? "other" : name}-${++this.#names}-{n}.${domain}`;
     if (atMs <= context.nowMs) actors.envoys.set(hostname.replace("{n}", "1"), bolt);
     const via = random.percent(60) ? { via: anyBolt(context) } : {};
-    return at(atMs, { do: "enrol-with", enrollment_token: name, hostname, envoys, ...via });
+    return at(atMs, { do: "enroll-with", enrollment_token: name, hostname, envoys, ...via });
   }
 
   #revoke(context: GeneratorContext, { name, maker }: PlannedToken, atMs: number): TimedEvent {
@@ -152,7 +152,7 @@ class EnrollmentEvents {
     const out = random.percent(85) ? [this.#takeOut(context, envoy, nowMs)] : [];
     if (out.length > 0 && random.percent(40)) return out;
     const [{ name }, made] = this.#newToken(context, envoy);
-    const again = { do: "enrol-again", enrollment_token: name, envoys: envoy, via: anyBolt(context) } as const;
+    const again = { do: "enroll-again", enrollment_token: name, envoys: envoy, via: anyBolt(context) } as const;
     return [...out, made, at(laterMs(context, nowMs), again)];
   };
 
@@ -168,7 +168,7 @@ class EnrollmentEvents {
     return [
       ...made,
       ...out,
-      at(laterMs(context, nowMs), { do: "enrol-with", enrollment_token: name, hostname, ...how }),
+      at(laterMs(context, nowMs), { do: "enroll-with", enrollment_token: name, hostname, ...how }),
     ];
   };
 
@@ -183,7 +183,7 @@ class EnrollmentEvents {
     const hostname = (isForAll && random.percent(25) ? anyEnvoy(context) : undefined) ?? fresh;
     if (hostname === fresh) actors.envoys.set(hostname, owner);
     const rename = at(nowMs, { do: "rename-with", enrollment_token: name, envoys, hostname });
-    const heir = at(laterMs(context, nowMs), { do: "enrol", on: anyBolt(context), hostname: envoys });
+    const heir = at(laterMs(context, nowMs), { do: "enroll", on: anyBolt(context), hostname: envoys });
     return random.percent(50) ? [made, rename, heir] : [made, rename];
   };
 
@@ -212,7 +212,7 @@ class EnrollmentEvents {
     ];
     if (envoy === undefined) return events;
     const outMs = meanwhile();
-    const heir = at(outMs + 500, { do: "enrol", on: bolt, hostname: envoy });
+    const heir = at(outMs + 500, { do: "enroll", on: bolt, hostname: envoy });
     return [...events, this.#takeOut(context, envoy, outMs), ...(random.percent(50) ? [heir] : [])];
   };
 
@@ -258,7 +258,7 @@ class EnrollmentEvents {
     );
     return [
       at(nowMs, { fault: "isolate", bolts: bolt, until: momentText(nowMs + 4_000) }),
-      at(nowMs + 100, { do: "enrol", on: bolt, hostname: envoy }),
+      at(nowMs + 100, { do: "enroll", on: bolt, hostname: envoy }),
       at(nowMs + 3_000, { fault: "power-cut", bolt }),
       at(nowMs + 5_000, { do: "remove", on, bolt, recovery: true }),
       at(context.faultsEndMs + 30_000, { do: "remove", on, bolt, recovery: true }),
@@ -282,7 +282,7 @@ class EnrollmentEvents {
       ...(random.percent(60) ? [at(nowMs - 1_000, { do: "take-out", on: bolt, envoy: earlier })] : []),
       ...marked(context, bolt, cut, nowMs),
       at(nowMs + 100, { do: "take-out", on: bolt, envoy }),
-      ...(random.percent(25) ? [at(nowMs + 600, { do: "enrol", on, hostname: envoy })] : []),
+      ...(random.percent(25) ? [at(nowMs + 600, { do: "enroll", on, hostname: envoy })] : []),
       at(removedMs, { do: "remove", on, bolt, recovery: true }),
       at(removedMs + 500, { fault: "power-cut", bolt }),
       at(removedMs + 1_000, {
@@ -340,7 +340,7 @@ class EnrollmentEvents {
       .map(({ name }) => at(nowMs - 1_000, { do: "install-license", bolt: name, alone: true }));
     // A relayed push leaves an entry that has only the old hostname.
     const named = at(nowMs + 1_000, { do: "push-names", on: anyBolt(context), names: [hostname] });
-    return story === null ? null : [...seats, at(nowMs, { do: "enrol", on, hostname }), named, ...story];
+    return story === null ? null : [...seats, at(nowMs, { do: "enroll", on, hostname }), named, ...story];
   };
 
   #renameAndRestore(context: GeneratorContext, server: Server, envoys: string): EventGroup | null {
@@ -357,7 +357,7 @@ class EnrollmentEvents {
       at(nowMs, { do: "backup", bolt, as: name }),
       at(nowMs + 100, { do: "rename-with", enrollment_token: name, envoys, hostname: named("renamed") }),
       at(restoredMs, { do: "restore", bolt, backup: name, keep_config: true }),
-      at(restoredMs + 3_000, { do: "enrol-with", enrollment_token: name, hostname: named("late") }),
+      at(restoredMs + 3_000, { do: "enroll-with", enrollment_token: name, hostname: named("late") }),
     ];
   }
 
@@ -370,11 +370,11 @@ class EnrollmentEvents {
     const tried = { on: anyBolt(context), dry_run: true } as const;
     const steps: EventInput[] = [
       { do: "make-token", on: maker, as: name, hostnames: `${name}-*`, uses: 2 },
-      { do: "enrol-with", enrollment_token: name, hostname: named("first") },
+      { do: "enroll-with", enrollment_token: name, hostname: named("first") },
       { do: "take-out", ...tried, envoy: named("first"), replace: random.percent(50) },
       { do: "revoke-token", ...tried, enrollment_token: name, by_text: random.percent(50) },
       { do: "list-tokens", on: maker },
-      { do: "enrol-with", enrollment_token: name, hostname: named("second") },
+      { do: "enroll-with", enrollment_token: name, hostname: named("second") },
     ];
     return steps.map((step, number) => at(nowMs + 1_000 * number, step));
   };
@@ -387,11 +387,11 @@ class EnrollmentEvents {
     const envoy = `${name}-first.${on}.example.com`;
     const steps: EventInput[] = [
       ...[name, second].map((as) => ({ do: "make-token", on, as, hostnames: `${name}-*` }) as const),
-      { do: "enrol-with", enrollment_token: name, hostname: envoy },
+      { do: "enroll-with", enrollment_token: name, hostname: envoy },
       { do: "take-out", on, envoy },
-      { do: "enrol-again", enrollment_token: second, envoys: envoy },
+      { do: "enroll-again", enrollment_token: second, envoys: envoy },
       { do: "take-out", on, envoy, replace: true },
-      { do: "enrol-with", enrollment_token: name, hostname: `${name}-stranger.${on}.example.com` },
+      { do: "enroll-with", enrollment_token: name, hostname: `${name}-stranger.${on}.example.com` },
     ];
     return steps.map((step, number) => at(context.nowMs + 1_000 * number, step));
   };
@@ -410,7 +410,7 @@ class EnrollmentEvents {
       at(nowMs - 1_000, { do: "make-token", on: bolt, as: token.name, hostnames: `${token.name}-*`, uses: token.uses }),
       at(nowMs, { do: "remove", on, bolt, recovery: random.percent(50) }),
       at(laterMs(context, nowMs + 1_500), {
-        do: "enrol-with",
+        do: "enroll-with",
         enrollment_token: token.name,
         hostname: `${token.name}-late.${on}.example.com`,
         via: on,
@@ -425,7 +425,10 @@ class EnrollmentEvents {
     if (hostname === undefined) return null;
     const on = anyBolt(context);
     const { nowMs } = context;
-    return [at(nowMs, { do: "pin", on, hostname, to: on }), at(laterMs(context, nowMs), { do: "enrol", on, hostname })];
+    return [
+      at(nowMs, { do: "pin", on, hostname, to: on }),
+      at(laterMs(context, nowMs), { do: "enroll", on, hostname }),
+    ];
   };
 }
 

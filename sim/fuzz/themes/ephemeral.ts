@@ -48,7 +48,7 @@ function launch({ random, bolts }: Period, group: Group, envoys: number): EventG
   const uses = random.pick([envoys - 1, envoys, envoys + 2, 100, 100]);
   return [
     at(12_000, { do: "make-token", on: random.pick(bolts), as: token, hostnames: hostnamesOf(group), uses }),
-    at(14_000, { do: "enrol-with", enrollment_token: token, envoys, hostname: "{id}" }),
+    at(14_000, { do: "enroll-with", enrollment_token: token, envoys, hostname: "{id}" }),
   ];
 }
 

@@ -51,7 +51,7 @@ const enrolledFrozen: EventGenerator = (context) => {
     at(nowMs, { do: "freeze", on: someBolt(context), pattern: random.pick(["*", "frozen*"]), for: "50s" }),
     at(nowMs + 2_000, { do: "publish-crates", on: someBolt(context), ...drawRecipe(context) }),
     ...between.map((event) => at(nowMs + 6_000, event)),
-    at(nowMs + 9_000, { do: "enrol", on, hostname }),
+    at(nowMs + 9_000, { do: "enroll", on, hostname }),
   ];
 };
 

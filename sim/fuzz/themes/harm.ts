@@ -52,8 +52,8 @@ export const harmTheme: Theme = ({ actors, random, nowMs }) => {
   const hostname = `shop{n}.${on}.example.com`;
   const first: EventGroup = [{ atMs: nowMs - 15_000, event: { do: "publish", on, says: "good" } }];
   const event = random.pick<EventInput>([
-    { do: "enrol", on, hostname, envoys: random.between(1, 6), site },
-    { do: "enrol-hosts", on, hostnames: [`till.${on}.example.com`, `printer.${on}.example.com`], site },
+    { do: "enroll", on, hostname, envoys: random.between(1, 6), site },
+    { do: "enroll-hosts", on, hostnames: [`till.${on}.example.com`, `printer.${on}.example.com`], site },
   ]);
   const enrolled: EventGroup = [{ atMs: nowMs - 20_000, event }];
   return { groups: [enrolled, first], events: [harmful, harmful, ofSite] };

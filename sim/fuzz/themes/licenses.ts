@@ -32,7 +32,7 @@ const crowd: EventGenerator = ({ actors, random, nowMs }) => {
   const on = random.pick(actors.members()).name;
   const hostname = `crowd${nowMs}-{n}.${on}.example.com`;
   return [
-    { atMs: nowMs, event: { do: "enrol", on, envoys: random.pick([2, 4, 12]), hostname } },
+    { atMs: nowMs, event: { do: "enroll", on, envoys: random.pick([2, 4, 12]), hostname } },
     { atMs: nowMs + random.between(1, 3_000), event: { do: "explain-license", on } },
   ];
 };
@@ -46,7 +46,7 @@ const neverSeen: EventGenerator = ({ actors, random, nowMs }) => {
   const move = { do: "reassign", on, envoy: named("1"), from: on, to } as const;
   return [
     { atMs: nowMs - 1_000, event: { do: "make-token", on, as, hostnames: named("*"), uses: 2 } },
-    { atMs: nowMs, event: { do: "enrol-with", enrollment_token: as, envoys: 2, hostname: named("{n}") } },
+    { atMs: nowMs, event: { do: "enroll-with", enrollment_token: as, envoys: 2, hostname: named("{n}") } },
     { atMs: nowMs, event: { fault: "agent-crash-at-write", envoys: named("*"), number: 0, moment: "after" } },
     ...(to === on ? [] : [{ atMs: nowMs + random.between(1_000, 40_000), event: move }]),
   ];
@@ -57,7 +57,7 @@ const weeksLater: EventGenerator = ({ actors, random, nowMs }) => {
   const bolt = random.pick(actors.idle(nowMs)).name;
   return [
     { atMs: nowMs, event: { fault: "clock-jump", bolt, by: random.pick(["13d", "15d"]) } },
-    { atMs: nowMs + 35_000, event: { do: "enrol", on: bolt, hostname: `weeks${nowMs}.${bolt}.example.com` } },
+    { atMs: nowMs + 35_000, event: { do: "enroll", on: bolt, hostname: `weeks${nowMs}.${bolt}.example.com` } },
   ];
 };
 
@@ -89,7 +89,7 @@ function dipped({ actors, random, nowMs }: GeneratorContext): EventGroup {
   const sequel = random.pick([dip, dip, [install(5, { spare: 100 }), install(85, { spare: 0 })], outlasted]);
   return [
     install(-16, { spare: 100 }),
-    { atMs: countMs - 15_000, event: { do: "enrol", on: bolt, envoys: 10, hostname: `full{n}.${bolt}.example.com` } },
+    { atMs: countMs - 15_000, event: { do: "enroll", on: bolt, envoys: 10, hostname: `full{n}.${bolt}.example.com` } },
     install(-2, { spare: 0 }),
     install(3, { spare: 0 }),
     ...sequel,

@@ -53,7 +53,7 @@ function crowd({ actors, random, world }: GeneratorContext): EventGroup {
   if (world.isLarge) return [];
   const envoys = random.between(8, 24);
   for (let number = 1; number <= envoys; number++) actors.envoys.set(`crowd${number}.b1.example.com`, "b1");
-  return [{ atMs: 20_000, event: { do: "enrol", on: "b1", envoys, hostname: "crowd{n}.b1.example.com" } }];
+  return [{ atMs: 20_000, event: { do: "enroll", on: "b1", envoys, hostname: "crowd{n}.b1.example.com" } }];
 }
 
 /** Costs with which one bolt could still carry all machines, also those of an enrollment that is ordered twice. */
@@ -63,7 +63,10 @@ function drawCosts(
   checkinMs: number,
 ): BoltSettings {
   const steps = groups.flat().map(({ atMs, event }) => eventSchema.parse({ at: momentText(atMs), ...event }));
-  const withTokens = steps.reduce((sum, step) => sum + ("do" in step && step.do === "enrol-with" ? step.envoys : 0), 0);
+  const withTokens = steps.reduce(
+    (sum, step) => sum + ("do" in step && step.do === "enroll-with" ? step.envoys : 0),
+    0,
+  );
   const agents = Math.max(actors.envoys.size + newcomers, agentCount({ steps }) + withTokens);
   const share = (spanMs: number, percents: readonly number[]): string =>
     `${Math.min(costUsMax, Math.floor((10 * spanMs * random.pick(percents)) / agents))}us`;

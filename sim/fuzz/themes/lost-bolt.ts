@@ -19,7 +19,7 @@ export const lostWithMachines: EventGenerator = (context) => {
     at(goneMs, random.percent(50) ? removal : { do: "takeover", on, bolt }),
     // No living bolt claims the hostname, so without a pin the request would be refused before the name is looked at.
     at(askedMs, { do: "pin", on, hostname, to: on }),
-    at(askedMs + 1_000, { do: "enrol", on, hostname }),
+    at(askedMs + 1_000, { do: "enroll", on, hostname }),
     at(askedMs + 2_000, { do: "read-envoys", on: random.pick(actors.others(lost)).name }),
     // A bolt that was only declared dead, or whose removal a fault has stopped, is removed now: it will never return.
     at(faultsEndMs + 30_000, removal),

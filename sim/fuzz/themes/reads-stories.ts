@@ -50,7 +50,7 @@ export const partlyAdopted: EventGenerator = ({ actors, random, nowMs, faultsEnd
     at(replacedMs, { do: "pin", on, hostname, to: on }),
     at(replacedMs, { do: "take-out", on, envoy: hostname, replace: true }),
     ...actors.others(dead).map(({ name }) => at(replacedMs + 400, { do: "read-envoys", on: name, source: "fanout" })),
-    at(replacedMs + 1_000, { do: "enrol", on, hostname }),
+    at(replacedMs + 1_000, { do: "enroll", on, hostname }),
     at(endMs - 1_000, { do: "show-run", on, machine: hostname }),
     at(faultsEndMs + 30_000, { do: "return", on: actors.anchor.name, bolt }),
   ];
@@ -116,7 +116,7 @@ const machineAhead: EventGenerator = ({ actors, random, nowMs }) => {
   const as = `ahead-${nowMs}`;
   return [
     { atMs: nowMs, event: { do: "make-token", on, as, hostnames: hostname } },
-    { atMs: nowMs + 1_000, event: { do: "enrol-with", enrollment_token: as, hostname, clock: "40d" } },
+    { atMs: nowMs + 1_000, event: { do: "enroll-with", enrollment_token: as, hostname, clock: "40d" } },
   ];
 };
 

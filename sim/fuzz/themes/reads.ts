@@ -201,7 +201,7 @@ const failureSpreads: EventGenerator = (context) => {
     const hostname = `ailing${number}.${on}.example.com`;
     const fault = { fault: "resource-fails", envoys: hostname, resource: "file /etc/scenario", until } as const;
     return [
-      { atMs: nowMs, event: { do: "enrol", on, hostname } as const },
+      { atMs: nowMs, event: { do: "enroll", on, hostname } as const },
       { atMs: nowMs + (number + 1) * stepMs, event: fault },
     ];
   });

@@ -42,7 +42,7 @@ function siteMachines({ actors, random, world }: GeneratorContext): EventGroup {
   const on = world.isStandalone ? "b1" : random.pick(actors.members()).name;
   const envoys = random.between(1, 6);
   for (let number = 1; number <= envoys; number++) actors.envoys.set(`till${number}.${on}.example.com`, on);
-  return [at(25_000, { do: "enrol", on, envoys, hostname: `till{n}.${on}.example.com`, site })];
+  return [at(25_000, { do: "enroll", on, envoys, hostname: `till{n}.${on}.example.com`, site })];
 }
 
 export const regionsTheme: Theme = (context) => {

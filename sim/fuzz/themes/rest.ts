@@ -26,7 +26,7 @@ function probes({ actors, random }: GeneratorContext, atMs: number): TimedEvent[
   const asked = at(atMs, { do: "explain-route", on: random.pick(actors.members()).name, hostname });
   if (actors.envoys.has(hostname) || random.percent(40)) return [asked];
   actors.envoys.set(hostname, on);
-  return [asked, at(atMs, { do: "enrol", on, hostname })];
+  return [asked, at(atMs, { do: "enroll", on, hostname })];
 }
 
 export const restTheme: Theme = (opening) => {

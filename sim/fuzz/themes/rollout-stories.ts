@@ -144,7 +144,7 @@ function withSecond({ first, home, other, when }: Stage) {
   const on = other();
   const both = first.replace(`.${home}.`, ".*.");
   const second = both.replace("*", on);
-  return { on, both, second, enrolled: [when(-5.5), { do: "enrol", on, envoys: 1, hostname: second }] as const };
+  return { on, both, second, enrolled: [when(-5.5), { do: "enroll", on, envoys: 1, hostname: second }] as const };
 }
 
 /** The first wave has a harmed machine at each of two bolts, and the plan tolerates one of them or both. */
@@ -393,7 +393,7 @@ export function rolloutStory(versions: Versions): EventGenerator {
     return [
       { atMs: nowMs - 3_000, event: { do: "repair", activate: true } },
       { atMs: nowMs, event: calm },
-      { atMs: nowMs + 1_000, event: { do: "enrol", on: home, envoys: 1, hostname: first } },
+      { atMs: nowMs + 1_000, event: { do: "enroll", on: home, envoys: 1, hostname: first } },
       ...told.map(([atMs, event]) => ({ atMs, event })),
       { atMs: endMs + 8 * versions.checkinMs, event: { do: "rollout-status", on: actors.anchor.name } },
     ];

@@ -69,7 +69,7 @@ function noiseDuring(context: GeneratorContext, { checkinMs, machines }: Version
   const arrival = (): EventGroup => [
     {
       atMs: momentAfter(context, 0, 4 * checkinMs),
-      event: { do: "enrol", on, envoys: 2, hostname: `web{n}.at${nowMs}.${on}.example.com` },
+      event: { do: "enroll", on, envoys: 2, hostname: `web{n}.at${nowMs}.${on}.example.com` },
     },
   ];
   return random.percent(50) ? random.pick([sharedFailure, sharedOutage, flapping, arrival])(underway) : [];

@@ -7,7 +7,7 @@ import type { Theme } from "../theme.ts";
 function again(event: EventInput, name: string): EventInput | null {
   if (!("do" in event)) return null;
   if (event.do === "join") return event.with === name ? event : null;
-  const isUse = event.do === "enrol-with" && event.enrollment_token === name && event.hostname.includes("{n}");
+  const isUse = event.do === "enroll-with" && event.enrollment_token === name && event.hostname.includes("{n}");
   return isUse ? { ...event, hostname: event.hostname.replace("{n}", "again{n}") } : null;
 }
 

@@ -47,7 +47,7 @@ export function failedOrders(run: ScenarioRun, steps: readonly ScenarioEvent[]):
 
 function isUnderWay(step: Step, requests: readonly StepRequest[], nowUs: number): boolean {
   if (requests.some(({ answer, isAlive }) => answer === null && isAlive())) return true;
-  if (step.do === "enrol") return requests.length < step.on.length;
+  if (step.do === "enroll") return requests.length < step.on.length;
   const retryUs = step.do === "admit" ? admitRetryUs : step.do === "join" ? step.retry : undefined;
   const answeredUs = requests.at(-1)?.answer?.atUs;
   return retryUs !== undefined && answeredUs !== undefined && nowUs <= answeredUs + retryUs;
@@ -64,7 +64,7 @@ function refusalOf(step: Step, requests: readonly StepRequest[]): FailedOrder | 
   const last = failed.at(-1);
   const why = last === undefined ? null : whyFailed(last);
   if (last === undefined || why === null) return null;
-  if (step.do === "enrol") {
+  if (step.do === "enroll") {
     const on = failed.map(({ server }) => server);
     return { why, servers: on, change: { on } };
   }

@@ -215,18 +215,6 @@ export type Step = {
       /** The hostname of each; {n} counts from 1, {name} is the bolt's name. */ readonly hostname: string;
       /** The time between one bolt and the next. */ readonly apart?: string;
       /** Hostnames the token lets in, a pattern; `hostname` unless given. */ readonly token_for?: string;
-      /** Hostnames the token lets in, a pattern; `hostname` unless given. */ readonly voucher?: string;
-      /** The bolt whose side of the network the agents are on; `on` unless given. */ readonly beside?: string;
-      /** A place of their own on the network, which faults of links can name like a bolt. */ readonly site?: string;
-    }
-  | {
-      /** New agents start and enroll, with a token of the bolt that they ask. */ readonly do: "enrol";
-      /** The bolt that makes the token and is asked first; several take turns. */ readonly on: string | ReadonlyArray<string>;
-      /** How many agents start at each. */ readonly envoys?: number;
-      /** The hostname of each; {n} counts from 1, {name} is the bolt's name. */ readonly hostname: string;
-      /** The time between one bolt and the next. */ readonly apart?: string;
-      /** Hostnames the token lets in, a pattern; `hostname` unless given. */ readonly token_for?: string;
-      /** Hostnames the token lets in, a pattern; `hostname` unless given. */ readonly voucher?: string;
       /** The bolt whose side of the network the agents are on; `on` unless given. */ readonly beside?: string;
       /** A place of their own on the network, which faults of links can name like a bolt. */ readonly site?: string;
     }
@@ -237,18 +225,11 @@ export type Step = {
       /** A place of their own on the network, which faults of links can name like a bolt. */ readonly site?: string;
     }
   | {
-      /** New agents with these hostnames start and enroll, with a token of the bolt that they ask. */ readonly do: "enrol-hosts";
-      /** The bolt that makes the token and is asked first. */ readonly on: string;
-      /** One for each agent. */ readonly hostnames: ReadonlyArray<string>;
-      /** A place of their own on the network, which faults of links can name like a bolt. */ readonly site?: string;
-    }
-  | {
       /** Agents are stopped, ask for other hostnames as `vigo rename` does, and are started again. */ readonly do: "rename";
       /** The bolt that makes the token. */ readonly on: string;
       /** Hostnames of agents, as a pattern. */ readonly envoys: string;
       /** The new hostname of each; {n} counts from 1. */ readonly to: string;
       /** Hostnames the token is for, a pattern; `to` unless given. */ readonly token_for?: string;
-      /** Hostnames the token is for, a pattern; `to` unless given. */ readonly voucher?: string;
     }
   | {
       /** An operator takes an envoy out of the fleet. */ readonly do: "take-out";
@@ -292,24 +273,7 @@ export type Step = {
       /** The agents that had these hostnames end first. */ readonly reinstalled?: boolean;
     }
   | {
-      /** New agents start and enroll with a kept token. */ readonly do: "enrol-with";
-      /** The name that make-token or renew-token gave the token. */ readonly enrollment_token: string;
-      /** How many agents start. */ readonly envoys?: number;
-      /** The hostname of each; {n} counts from 1. Write {id} where the token gives it. */ readonly hostname: string;
-      /** The bolts that the agents ask, in turn; those in the token unless given. */ readonly via?: string | ReadonlyArray<string>;
-      /** The bolt whose side of the network they are on; the first one asked unless given. */ readonly beside?: string;
-      /** A place of their own on the network, which faults of links can name like a bolt. */ readonly site?: string;
-      /** How far the clocks of the machines are ahead. */ readonly clock?: string;
-      /** The agents that had these hostnames end first. */ readonly reinstalled?: boolean;
-    }
-  | {
       /** Agents are stopped, enroll with the keys that they have as `vigo enroll --again` does, and are started. */ readonly do: "enroll-again";
-      /** The name that make-token or renew-token gave the token. */ readonly enrollment_token: string;
-      /** Hostnames of agents, as a pattern. */ readonly envoys: string;
-      /** The bolts that the agents ask, in turn; those in the token unless given. */ readonly via?: string | ReadonlyArray<string>;
-    }
-  | {
-      /** Agents are stopped, enroll with the keys that they have as `vigo enroll --again` does, and are started. */ readonly do: "enrol-again";
       /** The name that make-token or renew-token gave the token. */ readonly enrollment_token: string;
       /** Hostnames of agents, as a pattern. */ readonly envoys: string;
       /** The bolts that the agents ask, in turn; those in the token unless given. */ readonly via?: string | ReadonlyArray<string>;
@@ -1586,10 +1550,6 @@ export type State = (
   | {
       /** The bolt whose view is checked. */ readonly on: string;
       /** The stage of its license. */ readonly license: "within" | "warning" | "grace" | "blocked";
-    }
-  | {
-      /** The bolt whose view is checked. */ readonly on: string;
-      /** The stage of its license. */ readonly licence: "within" | "warning" | "grace" | "blocked";
     }
   | {
       /** The bolt whose view is checked. */ readonly on: string;

@@ -11,7 +11,6 @@ import type { eventSchema, ScenarioEvent, WithoutMoment } from "../../scenario/g
 import { stepSchema, successOf } from "../../scenario/steps.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { OperatorAnswer, ScenarioRun } from "../scenario-run.ts";
-import { spelled } from "../../scenario/spellings.ts";
 
 type EventInput = WithoutMoment<z.input<typeof eventSchema>>;
 
@@ -72,7 +71,7 @@ export class Exercise {
       return this.order(input, retries - 1);
     }
     const why = answer?.type === "refused" ? `: ${answer.refusal.message}` : "";
-    throw new ExerciseFailed(`${spelled("step", input.do)} ends with ${answers.get(id)}${why}`);
+    throw new ExerciseFailed(`${input.do} ends with ${answers.get(id)}${why}`);
   }
 
   ask(server: SimProcess, request: AdminRequest): OperatorAnswer {

@@ -43,7 +43,7 @@ export function enroll(exercise: Exercise): void {
   if (spanner.members.every(({ config }) => config.mode === "spanner"))
     exercise.order({ do: "pin", on, hostname, to: exercise.anyMember() });
   exercise.awaitEqualRosters();
-  exercise.order({ do: "enrol", on, hostname });
+  exercise.order({ do: "enroll", on, hostname });
   awaitEach(exercise, envoys.slice(-1), "is not served", (envoy) => spanner.serverOf(envoy) !== undefined);
 }
 

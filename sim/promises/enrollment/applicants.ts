@@ -74,7 +74,7 @@ export class Applicants {
   }
 
   onEvent(event: ScenarioEvent): void {
-    const asksAnew = "do" in event && ["rename", "rename-with", "enrol-again"].includes(event.do);
+    const asksAnew = "do" in event && ["rename", "rename-with", "enroll-again"].includes(event.do);
     if (!asksAnew || !("envoys" in event) || typeof event.envoys !== "string") return;
     for (const machine of this.all())
       if (matchesText(event.envoys, machine.envoy.hostname)) machine.askingSinceUs ??= this.#scene.world.loop.nowUs;

@@ -192,7 +192,7 @@ export class Errands implements Judge {
     const trees = publications.isSettled()
       ? [served?.tree ?? null]
       : publications.all.flatMap(({ tree }) => tree ?? []);
-    const mayBeRenamed = hasSteps(this.#scene.history, "rename", "rename-with", "enrol-again");
+    const mayBeRenamed = hasSteps(this.#scene.history, "rename", "rename-with", "enroll-again");
     if (!mayBeRenamed && !trees.some((tree) => names(publications.contentOf(tree))))
       this.#scene.fail(
         "P3",

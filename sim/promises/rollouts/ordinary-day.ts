@@ -23,7 +23,7 @@ const lastingCheckins = 0.9 * stated.lastingCheckins;
 const tenthsUs = 30_000_000;
 
 const ordinarySteps =
-  /^(?:found|admit|enrol|enrol-hosts|make-token|renew-token|enrol-with|take-out|publish|publish-crates|rollout-status|repair)$/u;
+  /^(?:found|admit|enroll|enroll-hosts|make-token|renew-token|enroll-with|take-out|publish|publish-crates|rollout-status|repair)$/u;
 const ordinaryFaults = /^(?:agent-crash|agent-leave|agent-restart|resource-fails|stop|restart)$/u;
 
 /** Whether nothing happens in a scenario but publishes, everyday noise and the maintenance of servers. */

@@ -316,7 +316,7 @@ export class Upgrades implements Judge {
     const { history, struck, world } = this.#scene;
     const machine = world.envoyById(envoy);
     const sinceUs = Math.min(servedUs, attempt?.begunUs ?? Infinity);
-    const isRenamed = history.events.some((event) => "do" in event && /^(?:rename|enrol-again)/u.test(event.do));
+    const isRenamed = history.events.some((event) => "do" in event && /^(?:rename|enroll-again)/u.test(event.do));
     const isGone =
       machine === undefined || machine.bannedUs < Infinity || machine.departures.hasAnySince(sinceUs, server.id);
     const isCloned = struck.excuses("agent image", [{ id: envoy }]) || struck.excuses("twin", [server]);

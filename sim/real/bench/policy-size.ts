@@ -42,7 +42,7 @@ async function measure(report: Report, times: number): Promise<void> {
   writeLargeStacks(stacks, times);
   const root = ["--root", scratchFolder()];
   const token = await tokenText(server, hostOf(0), 1);
-  measureProgram("enroll", "agent", "enrol", ...root, "--hostname", hostOf(0), "--token", token);
+  measureProgram("enroll", "agent", "enroll", ...root, "--hostname", hostOf(0), "--token", token);
   measureProgram("validate", "cli", "config", "validate", stacks);
   await measureServer("publish", async () => expectAnswer(await server.ask("config-publish", {}), "published"));
   for (const step of ["first_run", "quiet_run"])

@@ -10,14 +10,14 @@ import { tokenSteps } from "./token-steps.ts";
 export const hostnamesMax = 1_000;
 
 export const enrollmentSteps = [
-  stepKind("enrol", {
+  stepKind("enroll", {
     about: "New agents start and enroll, with a token of the bolt that they ask.",
     fields: {
       on: names("The bolt that makes the token and is asked first; several take turns."),
       envoys: z.number().int().min(1).max(100_000).default(1).describe("How many agents start at each."),
       hostname: z.string().max(300).describe("The hostname of each; {n} counts from 1, {name} is the bolt's name."),
       apart: span("0s", "1h").prefault("1s").describe("The time between one bolt and the next."),
-      voucher: z
+      token_for: z
         .string()
         .max(300)
         .optional()
@@ -25,11 +25,11 @@ export const enrollmentSteps = [
       beside: name("The bolt whose side of the network the agents are on; `on` unless given.").optional(),
       site,
     },
-    answers: ["voucher"],
+    answers: ["token-created"],
     play: (step, operator) => {
       const enrollAt = (bolt: string): void => {
         const hostname = step.hostname.replaceAll("{name}", bolt);
-        operator.createToken(bolt, step.voucher ?? numbered(hostname, "*"), step.envoys, {
+        operator.createToken(bolt, step.token_for ?? numbered(hostname, "*"), step.envoys, {
           id: step.id,
           onResult: (token) => {
             for (let number = 1; number <= step.envoys; number++)
@@ -43,14 +43,14 @@ export const enrollmentSteps = [
       }
     },
   }),
-  stepKind("enrol-hosts", {
+  stepKind("enroll-hosts", {
     about: "New agents with these hostnames start and enroll, with a token of the bolt that they ask.",
     fields: {
       on: name("The bolt that makes the token and is asked first."),
       hostnames: z.array(z.string().max(253)).min(1).max(hostnamesMax).describe("One for each agent."),
       site,
     },
-    answers: ["voucher"],
+    answers: ["token-created"],
     play: (step, operator) =>
       operator.createToken(step.on, "*", step.hostnames.length, {
         id: step.id,
@@ -63,12 +63,12 @@ export const enrollmentSteps = [
       on: name("The bolt that makes the token."),
       envoys: hosts,
       to: z.string().max(300).describe("The new hostname of each; {n} counts from 1."),
-      voucher: z.string().max(300).optional().describe("Hostnames the token is for, a pattern; `to` unless given."),
+      token_for: z.string().max(300).optional().describe("Hostnames the token is for, a pattern; `to` unless given."),
     },
-    answers: ["voucher"],
+    answers: ["token-created"],
     play: (step, operator) => {
       const machines = operator.machines(step.envoys);
-      operator.createToken(step.on, step.voucher ?? numbered(step.to, "*"), Math.max(1, machines.length), {
+      operator.createToken(step.on, step.token_for ?? numbered(step.to, "*"), Math.max(1, machines.length), {
         id: step.id,
         onResult: (token) => machines.forEach((machine, at) => token.rename(machine, numbered(step.to, at + 1))),
       });

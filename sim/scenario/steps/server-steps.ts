@@ -72,7 +72,7 @@ export const serverSteps = [
   stepKind("explain-license", {
     about: "An operator asks what counts against a server's license.",
     fields: { on },
-    answers: ["licence"],
+    answers: ["license"],
     play: (step, operator) =>
       operator.give(step.on, step.id, { request: { type: "licence" }, command: ["license", "explain"] }),
   }),

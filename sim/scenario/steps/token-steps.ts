@@ -73,7 +73,7 @@ export const tokenSteps = [
         .prefault("1d")
         .describe("How long it lasts."),
     },
-    answers: ["voucher"],
+    answers: ["token-created"],
     notReal,
     play: (step, simulator) => {
       const terms = { pattern: step.hostnames, count: step.uses, ttlMs: toMs(step.ttl) };
@@ -83,14 +83,14 @@ export const tokenSteps = [
   simulatedStep("renew-token", {
     about: "An operator renews a kept token on the same terms, and keeps the new one.",
     fields: { on, enrollment_token: tokenName, as: name("The name of the new token.") },
-    answers: ["voucher"],
+    answers: ["token-created"],
     notReal,
     play: withToken((step, simulator, { token }) => {
       const terms = { token: enrollmentTokenId(token), count: null, ttlMs: null };
       orderToken(step, simulator, { type: "token-renew", ...terms, dryRun: false });
     }),
   }),
-  simulatedStep("enrol-with", {
+  simulatedStep("enroll-with", {
     about: "New agents start and enroll with a kept token.",
     fields: {
       enrollment_token: tokenName,
@@ -121,7 +121,7 @@ export const tokenSteps = [
       }
     }),
   }),
-  simulatedStep("enrol-again", {
+  simulatedStep("enroll-again", {
     about: "Agents are stopped, enroll with the keys that they have as `vigo enroll --again` does, and are started.",
     fields: { enrollment_token: tokenName, envoys: hosts, via },
     notReal,
@@ -155,7 +155,7 @@ export const tokenSteps = [
       machines: z.boolean().default(false).describe("Also bans all machines of a token with {id}."),
       digits: z.number().int().min(1).max(64).default(64).describe("How much of its id is given, without the text."),
     },
-    answers: ["voucher-revoked"],
+    answers: ["token-revoked"],
     notReal,
     play: withToken((step, simulator, { token }) => {
       const id = enrollmentTokenId(token);
@@ -179,7 +179,7 @@ export const tokenSteps = [
   stepKind("list-tokens", {
     about: "An operator lists the enrollment tokens.",
     fields: { on },
-    answers: ["vouchers"],
+    answers: ["token-list"],
     play: (step, operator) =>
       operator.give(step.on, step.id, { request: { type: "token-list" }, command: ["envoys", "token", "list"] }),
   }),

@@ -9,7 +9,6 @@ import { faultSchema } from "../../../sim/scenario/fault-forms.ts";
 import { scenarioSchema } from "../../../sim/scenario/grammar.ts";
 import { stepSchema } from "../../../sim/scenario/steps.ts";
 import { statusSchema } from "../../adapters/status/status-json.ts";
-import { schemaWithBothSpellings } from "../../../sim/scenario/spellings.ts";
 
 export const libraryTypesFile = "sim/library/gen/schemas.ts";
 
@@ -42,9 +41,8 @@ const declared = {
 
 export function libraryTypesSource(): string {
   const schemas = Object.entries(declared).map(([name, schema]) => {
-    const plain = z.toJSONSchema(schema, { io: "input" });
     // zod types its result as any JSON Schema, and this is the part that it writes.
-    return { name, schema: (name === "Status" ? plain : schemaWithBothSpellings(plain)) as Schema };
+    return { name, schema: z.toJSONSchema(schema, { io: "input" }) as Schema };
   });
   const names = new Map(schemas.map(({ name, schema }) => [keyOf(schema), name]));
   const types = schemas.map(({ name, schema }) => {

@@ -15,7 +15,6 @@ import { reportedErrors } from "../../core/kernel/errors/reported-errors.ts";
 import { envoyErrors, membershipErrors, standbyErrors } from "../../core/kernel/errors/spanner-errors.ts";
 import { toolErrors } from "../../core/kernel/errors/tool-errors.ts";
 import { receivedCode } from "../../core/kernel/refusal.ts";
-import { spelledSchema } from "../../../sim/scenario/spellings.ts";
 
 /** The part of JSON Schema that the pages show. */
 interface Schema {
@@ -70,7 +69,7 @@ function settingsPage(): string {
 }
 
 function scenariosPage(): string {
-  const schema: Schema = spelledSchema(z.toJSONSchema(scenarioSchema, { io: "input" }));
+  const schema = z.toJSONSchema(scenarioSchema, { io: "input" }) as Schema;
   const formsIn = (list: string): Schema[] => formsOf(required(schema.properties?.[list]?.items, `no list ${list}`));
   const events = (tag: string): string[][] =>
     formsIn("steps").flatMap((form) => {

@@ -157,7 +157,7 @@ function Basis(props: { serving: Serving; versions: readonly Version[]; rollout:
 function Applied(): JSX.Element | null {
   const counts = useLive(() => ask("envoy-counts", {}), "").value.value;
   const failed = useLive(() => ask("envoy-counts", failedOnLive), "").value.value?.status.failed;
-  if (counts === undefined) return null;
+  if (counts === null) return null;
   const { policyState, complete } = counts;
   return (
     <>

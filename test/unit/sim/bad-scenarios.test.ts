@@ -29,7 +29,7 @@ test.each([
   ["Another server", "bolts: {count: 2, also: [^b2]}"],
   ["this name already", "steps: [{at: 1s, fault: clone, bolt: b1, as: ^b2}]"],
   ["repetitions", "steps: [{at: 1s, fault: crash-loop, bolt: b1, every: ^1s, until: 3650d}]"],
-  ["10000000 agents", `steps: [{at: 1s, do: enrol, on: [${many(100, "b#")}], hostname: a, envoys: ^100000}]`],
+  ["10000000 agents", `steps: [{at: 1s, do: enroll, on: [${many(100, "b#")}], hostname: a, envoys: ^100000}]`],
   ["bytes of noise", "steps: [{at: 1s, fault: noise, to: b1, count: 100000, bytes: ^65535}]"],
   ["2000 items", `expect: ^[${many(2_000, "{never: {}}")}]`],
   ["32 deep", `about: ${"[".repeat(32)}^${"[".repeat(100_000)}`],

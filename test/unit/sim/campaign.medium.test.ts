@@ -71,7 +71,7 @@ test("CP-4 a seed counts once for each topic, and so does its failure", () => {
 
 test("a fault of agents meets nothing before there is one", () => {
   const fault = eventSchema.parse({ at: "10s", fault: "agent-crash", envoys: "*", until: "20s" });
-  const enrolled = (at: string) => eventSchema.parse({ at, do: "enrol", on: "b1", hostname: "web.example.com" });
+  const enrolled = (at: string) => eventSchema.parse({ at, do: "enroll", on: "b1", hostname: "web.example.com" });
   const met = (at: string) => cellsMet({ steps: [enrolled(at), fault] }, [{ phase: "admit", bolt: "b1", atUs: 15e6 }]);
   expect(met("5s")).toEqual(["agent-crash/admit"]);
   expect(met("30s")).toEqual([]);

@@ -69,7 +69,7 @@ test("the scenarios are valid files, with splits and joins but without machines 
   const events = seeds.flatMap((seed) => convergenceScenario(seed, 60_000).eventGroups.flat());
   const kinds = events.map(({ event }) => ("do" in event ? event.do : event.fault));
   expect(kinds).toEqual(expect.arrayContaining(["partition", "join", "revoke", "pause"]));
-  expect(kinds.filter((kind) => ["enrol", "wipe", "clone"].includes(kind))).toEqual([]);
+  expect(kinds.filter((kind) => ["enroll", "wipe", "clone"].includes(kind))).toEqual([]);
   expect(seeds.filter((seed) => loadShrunk(generateScenario("convergence", seed)) === null)).toEqual([]);
 });
 

@@ -11,14 +11,14 @@ const two = [
   "steps:",
   "  - {at: 0s, do: found, on: b1}",
   "  - {at: 1s, do: admit, bolts: b2, by: b1}",
-  '  - {at: 20s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.{name}.example.com"}',
+  '  - {at: 20s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.{name}.example.com"}',
 ];
 
 const refused = [
   ...two,
   "  - {at: 21s, do: invite, on: b1, as: ticket, ttl: 1m}",
   "  - {at: 30s, do: takeover, on: b1, bolt: b2, id: early}",
-  "  - {at: 40s, do: enrol, on: b1, hostname: db.b1.example.com, voucher: mail.b1.example.com}",
+  "  - {at: 40s, do: enroll, on: b1, hostname: db.b1.example.com, token_for: mail.b1.example.com}",
   "  - {at: 600s, do: join, bolt: b3, with: ticket}",
 ];
 
@@ -56,7 +56,7 @@ test("a wrong placeholder is named at its own line, also when a later line misse
 });
 
 test.each([
-  ["  - {at: 30s, do: enrol, on: b1, hostname: “db.b1.example.com”}", ["steps[3].hostname"]],
+  ["  - {at: 30s, do: enroll, on: b1, hostname: “db.b1.example.com”}", ["steps[3].hostname"]],
   ['  - {at: 30s, do: freeze, on: b1, pattern: "wbe*"}', ["steps[3].pattern"]],
   ['  - {at: 30s, do: freeze, on: b1, pattern: "web*"}', []],
   ["expect: [{never: {harmed: true}}]", ["expect[0].never"]],
@@ -171,7 +171,7 @@ test("a bolt that was restored to when it was standalone leaves the other bolts 
     "  - {at: 10s, do: grow, bolt: b1}",
     "  - {at: 11s, do: found, on: b1}",
     "  - {at: 12s, do: admit, bolts: b2, by: b1}",
-    '  - {at: 20s, do: enrol, on: [b1, b2], envoys: 1, hostname: "web{n}.{name}.example.com"}',
+    '  - {at: 20s, do: enroll, on: [b1, b2], envoys: 1, hostname: "web{n}.{name}.example.com"}',
     "  - {at: 40s, do: restore, bolt: b1, backup: alone, keep_config: false}",
   ];
   const { violations, unjudged } = playLines(lines, {
@@ -202,7 +202,7 @@ test("an invite and a license that have expired by a jump of the clock are refus
     "  - {at: 32s, fault: clock-jump, bolt: b1, by: 2h}",
     "  - {at: 32100ms, do: join, bolt: b3, with: ticket, id: late}",
     "  - {at: 33s, fault: clock-jump, bolt: b1, by: 366d}",
-    "  - {at: 33100ms, do: enrol, on: b1, hostname: late.b1.example.com}",
+    "  - {at: 33100ms, do: enroll, on: b1, hostname: late.b1.example.com}",
   ]);
   expect(run.answers.get("late")).toBe("TOKEN_EXPIRED");
   expect(run.envoys.get("late.b1.example.com")?.saved).toBe(null);

@@ -16,7 +16,7 @@ const spanner = [
   "steps:",
   "  - {at: 0s, do: found, on: b1}",
   "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-  '  - {at: 5s, do: enrol, on: [b1, b2], envoys: 2, hostname: "web{n}.{name}.example.com"}',
+  '  - {at: 5s, do: enroll, on: [b1, b2], envoys: 2, hostname: "web{n}.{name}.example.com"}',
   "  - {at: 9s, do: publish, on: b1, says: one}",
   "  - {at: 20s, fault: agent-crash, envoys: web2.b2.example.com}",
 ];

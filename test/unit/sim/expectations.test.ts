@@ -11,7 +11,7 @@ const story = [
   "steps:",
   "  - {at: 0s, do: found, on: b1, id: first}",
   "  - {at: 1s, do: admit, bolts: b2, by: b1}",
-  "  - {at: 5s, do: enrol, on: b1, hostname: web.b1.example.com}",
+  "  - {at: 5s, do: enroll, on: b1, hostname: web.b1.example.com}",
   "  - {at: 6s, do: publish, on: b1, says: one}",
   "  - {at: 20s, fault: crash, bolt: b2, until: 30s}",
 ];
@@ -52,7 +52,7 @@ test.each(["", ", standalone: true"])("states of the whole spanner can hold for 
   const { violations } = playLines([
     `name: alone\nbolts: {count: 1, each: {b1: {tier1: 5s${setting}}}}\nsettle: 30s\nsteps:`,
     ...(setting === "" ? ["  - {at: 0s, do: found, on: b1}"] : []),
-    "  - {at: 5s, do: enrol, on: b1, hostname: web.b1.example.com}",
+    "  - {at: 5s, do: enroll, on: b1, hostname: web.b1.example.com}",
     "  - {at: 20s, fault: crash, bolt: b1, until: 25s}",
     "expect: [{finally: {that: every envoy served}}, {at: 22s, expect: {that: no alarm anywhere}}]",
   ]);

@@ -18,7 +18,7 @@ const split = [
   "  - {at: 0s, do: found, on: b1}",
   "  - {at: 1s, do: admit, bolts: b2, by: b1}",
   "  - {at: 5s, do: invite, on: b1, as: ticket, ttl: 1h}",
-  "  - {at: 5s, do: enrol, on: b1, hostname: web.b1.example.com}",
+  "  - {at: 5s, do: enroll, on: b1, hostname: web.b1.example.com}",
   "  - {at: 10s, fault: isolate, bolts: b2}",
   "  - {at: 11s, do: join, bolt: late, with: ticket}",
 ];

@@ -33,7 +33,7 @@ test.each([
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: b2, by: b1}",
-    "  - {at: 5s, do: enrol, on: b1, hostname: a.b1.example.com}",
+    "  - {at: 5s, do: enroll, on: b1, hostname: a.b1.example.com}",
     `  - {at: 3m, ${event}}`,
   ]).run.world;
   const at = (second: number): boolean => calm.holds({ fromUs: second * 1e6, toUs: second * 1e6 }, "fleet");

@@ -18,7 +18,7 @@ const setUp = [
 const write = { at: "20s", do: "invite", on: "b1", as: "ticket" };
 const cut = { at: "10s", fault: "isolate", bolts: "b3" };
 const crash = { at: "10s", fault: "crash", bolt: "b3" };
-const machines = { at: "3s", do: "enrol", on: ["b1", "b3"], envoys: 2, hostname: "web{n}.{name}.example.com" };
+const machines = { at: "3s", do: "enroll", on: ["b1", "b3"], envoys: 2, hostname: "web{n}.{name}.example.com" };
 
 function scenarioOf(steps: readonly object[], more: object = {}): Scenario {
   const bolts = { count: 3, tier1: "5s", checkin: "10s" };

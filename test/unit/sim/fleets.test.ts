@@ -17,7 +17,7 @@ const two = [
   "steps:",
   "  - {at: 0s, do: found, on: b1}",
   "  - {at: 1s, do: admit, bolts: [b2], by: b1}",
-  '  - {at: 30s, do: enrol, on: b1, envoys: 5, hostname: "web{n}.b1.example.com"}',
+  '  - {at: 30s, do: enroll, on: b1, envoys: 5, hostname: "web{n}.b1.example.com"}',
   "settle: 60s",
 ];
 

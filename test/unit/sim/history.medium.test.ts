@@ -105,7 +105,7 @@ test("the row of a policy comes, and its contents do not", () => {
 test("a join and an agent that do not get through", () => {
   const { history } = recorded(
     [
-      "at: 3s, do: enrol, on: b1, hostname: web.b1.example.com, beside: b4",
+      "at: 3s, do: enroll, on: b1, hostname: web.b1.example.com, beside: b4",
       "at: 9s, fault: isolate, bolts: b4",
       "at: 10s, do: admit, bolts: b4, by: b1",
       publish,
@@ -156,14 +156,14 @@ test("a policy that accept leaves out is named as such, and the expectation tell
 });
 
 test("of an agent the outcomes are told before anything is chosen", () => {
-  const { history } = recorded(["at: 3s, do: enrol, on: b1, hostname: web.b1.example.com"]);
+  const { history } = recorded(["at: 3s, do: enroll, on: b1, hostname: web.b1.example.com"]);
   expect(why(history, { who: "web.b1.example.com", topic: -1, atUs: 10e6 })[0]?.text).toContain("last reached b1");
 });
 
 test("an agent that is refused is offered as a question, and one that is served is not", () => {
   const { history } = recorded([
-    "at: 3s, do: enrol, on: b1, hostname: web.b1.example.com",
-    "at: 5s, do: enrol, on: b1, hostname: stray.example.org",
+    "at: 3s, do: enroll, on: b1, hostname: web.b1.example.com",
+    "at: 5s, do: enroll, on: b1, hostname: stray.example.org",
   ]);
   const [first, ...others] = openQuestions(history, 10e6);
   expect([first?.who, ...others.map(({ who }) => who)]).toEqual(["stray.example.org", "b4"]);
@@ -172,14 +172,14 @@ test("an agent that is refused is offered as a question, and one that is served 
 });
 
 test("the spans of a step are told with their unit", () => {
-  const { history } = recorded(["at: 3s, do: enrol, on: b1, hostname: web.b1.example.com, apart: 2s"]);
-  expect(history.texts.find((text) => text.startsWith("step: enrol"))).toContain("apart 2s");
+  const { history } = recorded(["at: 3s, do: enroll, on: b1, hostname: web.b1.example.com, apart: 2s"]);
+  expect(history.texts.find((text) => text.startsWith("step: enroll"))).toContain("apart 2s");
 });
 
 test("a report marks steps, and has the history of the machines that a violation of any oracle names", () => {
   const web = "web1.b1.example.com";
   const { verdict, history } = recorded([
-    'at: 5s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"',
+    'at: 5s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"',
     "at: 8s, do: publish, on: b1, says: new",
     `at: 12s, do: reassign, on: b1, envoy: ${web}, from: b1, to: b2`,
     'at: 18s, fault: resource-fails, envoys: "web1.*", resource: file /etc/scenario',
@@ -209,8 +209,8 @@ test("a report marks steps, and has the history of the machines that a violation
 
 test("the history of a machine has the faults of its site and the freezes that match it, and no others", () => {
   const { verdict } = recorded([
-    "at: 5s, do: enrol, on: b1, hostname: till.b1.example.com, site: shop",
-    "at: 5s, do: enrol, on: b1, hostname: desk.b1.example.com, site: office",
+    "at: 5s, do: enroll, on: b1, hostname: till.b1.example.com, site: shop",
+    "at: 5s, do: enroll, on: b1, hostname: desk.b1.example.com, site: office",
     "at: 8s, fault: partition, groups: [[b1, b2, b3], [shop]], until: 9s",
     "at: 10s, fault: isolate, bolts: office, until: 11s",
     'at: 12s, do: freeze, on: b1, pattern: "till*"',

@@ -27,7 +27,7 @@ test("a status becomes a scenario that is valid and passes, with every bolt and 
   expect(scenario.bolts.multicast).toBe(false);
   expect(scenario.bolts.each["b1"]?.patterns).toEqual(["*.east.example.com", "db-[ab]?.example.com"]);
   expect(scenario.bolts.each["b2"]?.tier1).toBe(10_000_000);
-  const enrolled = scenario.steps.flatMap((step) => ("do" in step && step.do === "enrol" ? [step] : []));
+  const enrolled = scenario.steps.flatMap((step) => ("do" in step && step.do === "enroll" ? [step] : []));
   expect(enrolled.map(({ on, envoys, hostname }) => [...on, envoys, hostname])).toEqual([
     ["b1", 12, "n{n}.east.example.com"],
     ["b2", 2, "n{n}.example.com"],

@@ -18,7 +18,7 @@ const fleet: Scenario = {
   steps: [
     { at: "0s", do: "found", on: "b1" },
     { at: "1s", do: "admit", bolts: "b2", by: "b1" },
-    { at: "5s", do: "enrol", on: ["b1", "b2"], hostname: "web{n}.{name}.example.com" },
+    { at: "5s", do: "enroll", on: ["b1", "b2"], hostname: "web{n}.{name}.example.com" },
     { at: "10s", do: "publish", on: "b1", says: 'say "one"' },
   ],
   settle: "40s",

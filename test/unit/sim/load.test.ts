@@ -111,7 +111,7 @@ const pair = [
   "steps:",
   "  - {at: 0s, do: found, on: b1}",
   "  - {at: 1s, do: admit, bolts: b2, by: b1}",
-  '  - {at: 10s, do: enrol, on: b2, hostname: "web.b2.example.com"}',
+  '  - {at: 10s, do: enroll, on: b2, hostname: "web.b2.example.com"}',
 ];
 
 test("a slow bolt looks stale and fails its agents until a heal, also where work took no time before", () => {

@@ -99,7 +99,7 @@ test("a failed expectation says what was there instead, and the run what was ref
     "  - {at: 10s, do: invite, on: b1, as: ticket}",
     "  - {at: 20s, fault: isolate, bolts: b1, until: 60s}",
     "  - {at: 30s, id: early, do: join, bolt: b3, with: ticket, via: b2}",
-    "  - {at: 50s, do: enrol, on: b3, hostname: web1.b2.example.com}",
+    "  - {at: 50s, do: enroll, on: b3, hostname: web1.b2.example.com}",
     "expect:",
     "  - {at: 40s, expect: {answer: early, is: [joined]}}",
     "  - {at: 40s, expect: {bolt: b3, is: member}}",
@@ -117,7 +117,7 @@ test("a failed expectation says what was there instead, and the run what was ref
   ]);
   expect(reportOf("x.yaml", verdict, 1).refusals).toMatchObject([
     { bolt: "b3", text: "join: TOKEN_UNVERIFIABLE" },
-    { text: "voucher: NOT_A_MEMBER" },
+    { text: "token-create: NOT_A_MEMBER" },
   ]);
 });
 

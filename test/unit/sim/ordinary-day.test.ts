@@ -11,7 +11,7 @@ const reboots = `{${day}, fault: machines-reboot, rate: 400%/h, takes: 10s..1m}`
 
 function loaded(steps: readonly string[]): LoadedScenario {
   const first = [
-    '{at: 2s, do: enrol, on: b1, envoys: 10, hostname: "web{n}"}',
+    '{at: 2s, do: enroll, on: b1, envoys: 10, hostname: "web{n}"}',
     "{at: 1s, do: publish, on: b1, says: a}",
   ];
   const bolts = "{count: 1, each: {b1: {standalone: true}}}";

@@ -53,7 +53,7 @@ function folderWithStacks(): string {
 /** Its own steps begin in line 7. */
 function textOf(steps: readonly string[], expectations: readonly string[] = []): string {
   const first = [
-    '{at: 1s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}',
+    '{at: 1s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}',
     "{at: 2s, do: publish, on: b1, stacks: v1}",
   ];
   const top = ["name: own", "bolts: {count: 1, checkin: 10s, each: {b1: {standalone: true}}}", "settle: 80s", "steps:"];
@@ -160,7 +160,7 @@ test.each([
   "fault: loss, from: shop, share: 100%",
 ])("%s strikes the machines of a site, and no others", (fault) => {
   const steps = [
-    "{at: 1s, do: enrol-hosts, on: b1, hostnames: [till.b1.example.com], site: shop}",
+    "{at: 1s, do: enroll-hosts, on: b1, hostnames: [till.b1.example.com], site: shop}",
     `{at: 20s, ${fault}, until: 70s}`,
   ];
   const offline = [at(69, "{on: b1, counts: {envoys: 3, offline: 1}}"), at(140, "{on: b1, counts: {offline: 0}}")];
@@ -182,7 +182,7 @@ test.each([
     "mean file /etc/page",
   ],
   ["{at: 9s, do: publish, on: b1, says: x, harm: {does: fails, envoys: 'db*'}}", "", "There is no envoy"],
-  ["{at: 9s, do: enrol, on: b1, hostname: x.b1.example.com, site: b1}", "", "Another server has this name"],
+  ["{at: 9s, do: enroll, on: b1, hostname: x.b1.example.com, site: b1}", "", "Another server has this name"],
   ["{at: 9s, fault: isolate, bolts: shop}", "", "There is no bolt"],
   ["{at: 9s, do: edit, envoys: '*'}", "{has: service ngnix}", "Did you mean service nginx"],
   ["{at: 9s, do: edit, envoys: '*'}", "{has: service nginx, fields: {runing: true}}", "Did you mean running"],

@@ -92,7 +92,7 @@ test("SB-36 a primary that has to take its database back does not replace the co
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: b2, by: b1}",
-    "  - {at: 4s, do: enrol, on: b1, hostname: web.b1.example.com}",
+    "  - {at: 4s, do: enroll, on: b1, hostname: web.b1.example.com}",
     "  - {at: 12s, fault: lose-disk, bolt: b1, until: 20s}",
     "  - {at: 19s, fault: disk-full, bolt: b1, until: 40s}",
     "  - {at: 30s, do: reseed, on: b1, id: early}",

@@ -13,7 +13,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}
   - {at: 2s, do: publish, on: b1, says: first}
-  - {at: 3s, do: enrol, on: [b1, b2], hostname: "web.{name}.example.com"}
+  - {at: 3s, do: enroll, on: [b1, b2], hostname: "web.{name}.example.com"}
 `;
 
 function played(text: string) {

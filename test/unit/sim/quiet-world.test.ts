@@ -11,7 +11,7 @@ const world = [
   "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
 ];
 /** The log records the use of the token. */
-const enrollment = "  - {at: 20s, do: enrol, on: b1, hostname: web.b1.example.com}";
+const enrollment = "  - {at: 20s, do: enroll, on: b1, hostname: web.b1.example.com}";
 const restartBesideDead = ["  - {at: 40s, fault: stop, bolt: b3}", "  - {at: 45s, fault: crash, bolt: b1, until: 50s}"];
 
 /** How often removal logs are compared in two idle minutes. */

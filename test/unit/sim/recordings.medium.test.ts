@@ -33,7 +33,7 @@ test("HO-6 BO-6 each segment leads to the image the next begins with, though ora
     "roster/removal-with-a-cut",
     "gossip/clocks",
     "fleet/reassign",
-    "fleet/enrol-at-the-wrong-bolt",
+    "fleet/enroll-at-the-wrong-bolt",
   ];
   const signatures = createStandInSignatures(standInSalt);
   let bolts = 0;

@@ -17,8 +17,8 @@ bolts: {count: 2, tier1: 10s, checkin: 20s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: b2, by: b1}
-  - {at: 10s, do: enrol, on: [b1, b2], envoys: 3, hostname: "web{n}.{name}.example.com"}
-  - {at: 10s, do: enrol-hosts, on: b2, hostnames: [db.b2.example.com, pinned.example.net]}
+  - {at: 10s, do: enroll, on: [b1, b2], envoys: 3, hostname: "web{n}.{name}.example.com"}
+  - {at: 10s, do: enroll-hosts, on: b2, hostnames: [db.b2.example.com, pinned.example.net]}
 `;
 
 /** Version 2 changes the six web servers, those of b1 first. */

@@ -174,7 +174,7 @@ test("failed runs that do not fit into the table are not counted as passed", () 
 test("the story, the events and the history of a machine have names in place of keys", () => {
   const first = playLines([
     ...split.slice(0, 5),
-    "  - {at: 5s, do: enrol, on: b1, hostname: web.b1.example.com}",
+    "  - {at: 5s, do: enroll, on: b1, hostname: web.b1.example.com}",
     "  - {at: 15s, do: take-out, on: b1, envoy: web.b1.example.com}",
     "  - {at: 16s, do: remove, on: b1, bolt: b2}",
     "expect: [{finally: {envoy: web.b1.example.com, served_by: b1}}]",

@@ -1,5 +1,6 @@
-/** Scenarios take the spelling of the manual and the older one, and show the first. */
+/** What 0.6.0 saved has other words than today's, and loads as the same scenario. */
 import { expect, test } from "vitest";
+import { shardSchema } from "../../../sim/campaign/shard.ts";
 import { formsText } from "../../../sim/cli/forms-text.ts";
 import type { Scenario } from "../../../sim/library/gen/schemas.ts";
 import { play, scenarioText } from "../../../sim/library/main.ts";
@@ -26,7 +27,7 @@ function enrollments(isOlder: boolean): Scenario {
       { at: "20s", expect: isOlder ? { on: "b1", licence: "within" } : { on: "b1", license: "within" } },
       { finally: { answer: "first", is: [isOlder ? "voucher" : "token-created"] } },
     ],
-  };
+  } as Scenario;
 }
 
 test("both spellings give one fingerprint, and one scenario from a file", () => {
@@ -38,6 +39,16 @@ test("both spellings give one fingerprint, and one scenario from a file", () => 
   expect(loaded).toEqual(loadScenario(scenarioText(enrollments(true)), "a.yaml"));
 });
 
+test("a shard of 0.6.0 has reached the same steps and requests", () => {
+  const reached = { "step enrol": 3, "request voucher": 2, "success vouchers": 1, "mark licence": 4 };
+  expect(shardSchema.shape.reached.parse(reached)).toEqual({
+    "step enroll": 3,
+    "request token-create": 2,
+    "success token-list": 1,
+    "mark licence": 4,
+  });
+});
+
 test("the names of bolts are left alone", () => {
   const loaded = loadScenario("name: a\nbolts: {count: 1, also: [license], each: {license: {}}}\nsteps: []", "a.yaml");
   expect(loaded).toMatchObject({ scenario: { bolts: { also: ["license"], each: { license: {} } } } });
@@ -46,12 +57,9 @@ test("the names of bolts are left alone", () => {
 test.each([
   ["steps: [{at: 1s, do: enrool}]", { suggestion: "enroll" }],
   ["steps: []\nexpect: [{always: {on: b1, license: fine}}]", { path: "expect[0].always.license", column: 37 }],
-  ["steps: []\nexpect: [{always: {on: b1, licence: fine}}]", { path: "expect[0].always.licence", column: 37 }],
-  [
-    "steps: [{at: 1s, do: enroll, on: b1, hostname: a, voucher: a, token_for: b}]",
-    { message: "This is given twice; take out voucher." },
-  ],
-])("a mistake is shown where and as it is written: %s", (lines, problem) => {
+  ["steps: []\nexpect: [{always: {on: b1, licence: fine}}]", { path: "expect[0].always.license", line: 4 }],
+  ["steps: [{at: 1s, do: enroll, on: b1, hostname: a, voucher: a, token_for: b}]", { path: "steps[0].voucher" }],
+])("a mistake is shown where it is written: %s", (lines, problem) => {
   expect(loadScenario(`name: a\nbolts: {count: 1}\n${lines}`, "a.yaml")).toMatchObject({ problems: [problem] });
 });
 

@@ -14,7 +14,7 @@ const story = (steps: readonly string[], expectations = ""): string[] => [
   "steps:",
   "  - {at: 0s, do: found, on: b1}",
   "  - {at: 1s, do: admit, bolts: b2, by: b1}",
-  "  - {at: 5s, do: enrol, on: b1, hostname: web.b1.example.com}",
+  "  - {at: 5s, do: enroll, on: b1, hostname: web.b1.example.com}",
   "  - {at: 12s, do: publish, on: b1, says: one}",
   ...steps.map((step) => `  - {${step}}`),
 ];

@@ -44,7 +44,7 @@ test("the hostnames of a token name its first machine in a step or a fault", () 
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: b2, by: b1}",
     '  - {at: 5s, do: make-token, on: b1, as: web, hostnames: "{id}.b1.example.com", uses: 3}',
-    '  - {at: 6s, do: enrol-with, enrollment_token: web, envoys: 2, hostname: "{id}"}',
+    '  - {at: 6s, do: enroll-with, enrollment_token: web, envoys: 2, hostname: "{id}"}',
     '  - {at: 20s, do: reassign, on: b1, envoy: "{id}.b1.example.com", from: b1, to: b2}',
     '  - {at: 50s, fault: agent-leave, envoys: "{id}.b1.example.com"}',
   ]);

@@ -42,7 +42,7 @@ function around(script: Script, ...faults: WrittenStep[]) {
 }
 
 test("added faults are ordinary, begin near a step, and end", () => {
-  const script = scriptOf([{ at: "10m", do: "enrol", on: "b1", hostname: "web{n}.b1.example.com" }]);
+  const script = scriptOf([{ at: "10m", do: "enroll", on: "b1", hostname: "web{n}.b1.example.com" }]);
   const all = seeds.map((seed) => faultsOf(script, seed));
   expect(all.every(({ length }) => length > 0)).toBe(true);
   expect(disastersAmong(all.flat())).toBe(0);
@@ -76,7 +76,7 @@ test("a scenario with one disaster is judged in full, and one with two as a pile
 });
 
 const versions: WrittenStep[] = [
-  { at: "5s", do: "enrol", on: "b2", hostname: "web{n}.b2.example.com" },
+  { at: "5s", do: "enroll", on: "b2", hostname: "web{n}.b2.example.com" },
   { at: "20s", do: "publish", on: "b1", says: "old" },
   { at: "30s", do: "publish", on: "b2", says: "new" },
 ];
@@ -88,7 +88,7 @@ test("an order that has worked is not given again", () => {
     bolts: "b1",
     until: "25s",
   });
-  expect([orders, repeatedOrders]).toEqual([["5 enrol b2", "20 publish b1", "30 publish b2"], 0]);
+  expect([orders, repeatedOrders]).toEqual([["5 enroll b2", "20 publish b1", "30 publish b2"], 0]);
 });
 
 test.each<[string, WrittenStep]>([
@@ -101,14 +101,14 @@ test.each<[string, WrittenStep]>([
   const applied = { envoy: "web1.b2.example.com", applied: "new" };
   const script = scriptOf(versions, { expect: [{ at: "45s", expect: applied, despite_faults: true }] });
   const { orders, violations, script: played } = around(script, fault);
-  expect(orders).toEqual(["5 enrol b2", "20 publish b1", "55 publish b1", "65 publish b2"]);
+  expect(orders).toEqual(["5 enroll b2", "20 publish b1", "55 publish b1", "65 publish b2"]);
   expect([violations, played.content.expect]).toMatchObject([[], [{ at: "1m20s" }]]);
 });
 
 test("of a step with several orders, only those that failed are given again", () => {
-  const script = scriptOf([{ at: "20s", do: "enrol", on: ["b1", "b2"], hostname: "web{n}.{name}.example.com" }]);
+  const script = scriptOf([{ at: "20s", do: "enroll", on: ["b1", "b2"], hostname: "web{n}.{name}.example.com" }]);
   const { orders } = around(script, { at: "19s", fault: "crash", bolt: "b2", until: "30s" });
-  expect(orders).toEqual(["20 enrol b1,b2", "35 enrol b2"]);
+  expect(orders).toEqual(["20 enroll b1,b2", "35 enroll b2"]);
 });
 
 test("a server that could not store its admission joins again with the same invite", () => {

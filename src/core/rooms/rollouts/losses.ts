@@ -8,15 +8,7 @@ import type { RoleCounts } from "../../protocol/rollout-roles.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import { silencedIn } from "./acts.ts";
 import { excuseKnownFailures, isTrialBoot } from "./first-boots.ts";
-import {
-  addTo,
-  countRoles,
-  countsOf,
-  ephemeralWatches,
-  isGone,
-  rolesReportOf,
-  runsWell,
-} from "./roles.ts";
+import { addTo, countRoles, countsOf, ephemeralWatches, isGone, rolesReportOf, runsWell } from "./roles.ts";
 import type { Scene } from "./rollout.ts";
 import { noRoles, type Roles } from "./state.ts";
 import { findSubstitutes, isUnprovedCanary, lacksSubstitute, reviewSubstitutes } from "./substitutes.ts";

@@ -28,7 +28,7 @@ function play(bolts: string, others: string, ...steps: string[]): Verdict {
     "steps:",
     "  - {at: 1s, do: found, on: b1}",
     `  - {at: 2s, do: admit, bolts: [${others}], by: b1}`,
-    '  - {at: 10s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}',
+    '  - {at: 10s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}',
     ...steps.map((step) => `  - {${step}}`),
   ]);
   expect(verdict.violations).toEqual([]);

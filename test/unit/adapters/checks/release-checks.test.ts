@@ -21,9 +21,12 @@ const refused = {
   next: expect.stringMatching(/through 0\.6\.0, or .* all bolts at once/u) as string,
 };
 
-test.each(["0.4.0+20270102200338.g4b9f9052", null])("RL-4 a refused bolt of %s is named with the way out, and not as a fault of the network", (version) => {
-  expect(problems({ ...down, version }, `BOLT_TOO_OLD: ${boltTooOld.message}`)).toMatchObject([refused]);
-});
+test.each(["0.4.0+20270102200338.g4b9f9052", null])(
+  "RL-4 a refused bolt of %s is named with the way out, and not as a fault of the network",
+  (version) => {
+    expect(problems({ ...down, version }, `BOLT_TOO_OLD: ${boltTooOld.message}`)).toMatchObject([refused]);
+  },
+);
 
 test("RL-4 an old version in a profile hides no other cause, since that bolt may have been upgraded", () => {
   const other = { check: "peer west-1", says: expect.stringContaining("connection refused") as string };

@@ -15,7 +15,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 20s, do: publish, on: b1, says: first}
-  - {at: 30s, do: enrol, on: b1, envoys: 9, hostname: "web{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 9, hostname: "web{n}.b1.example.com"}
   - {at: 60s, do: publish, on: b2, says: second}
   - {at: 70s, do: reassign, on: b2, envoy: web2.b1.example.com, from: b1, to: b3}
   - {at: 90s, do: drain, on: b2, bolt: b1}

@@ -21,7 +21,7 @@ function play(settle: string, ...steps: string[]): Verdict {
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
     "  - {at: 2s, do: publish, on: b1, says: one}",
-    '  - {at: 10s, do: enrol, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}',
+    '  - {at: 10s, do: enroll, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}',
     '  - {at: 30s, fault: agent-crash, envoys: "web[12].*"}',
     ...steps.map((step) => `  - ${step}`),
   ];
@@ -37,7 +37,7 @@ test("QU-120 machines that died before a maintenance, or never checked in, keep 
   const verdict = play(
     "20s",
     "{at: 19s, do: make-token, on: b1, as: new, hostnames: new.b1.example.com}",
-    "{at: 20s, do: enrol-with, enrollment_token: new, hostname: new.b1.example.com}",
+    "{at: 20s, do: enroll-with, enrollment_token: new, hostname: new.b1.example.com}",
     '{at: 20s, fault: agent-crash-at-write, envoys: "new*", number: 0, moment: after}',
     "{at: 60s, do: drain, on: b3, bolt: b3, to: b2}",
     "{at: 70s, do: drain-order, on: b3, bolt: b3, order: activate}",
@@ -72,8 +72,8 @@ test("EN-120 a refusal shows at every bolt at once, a wait when it lasts, and ne
   const verdict = play(
     "30s",
     "{at: 40s, do: drain, on: b2, bolt: b2}",
-    "{at: 50s, do: enrol, on: b1, hostname: web1.b3.example.com}",
-    "{at: 50s, do: enrol, on: b1, hostname: db.b2.example.com}",
+    "{at: 50s, do: enroll, on: b1, hostname: web1.b3.example.com}",
+    "{at: 50s, do: enroll, on: b1, hostname: db.b2.example.com}",
   );
   const codes = (): unknown =>
     bolts.map((on) =>
@@ -92,9 +92,9 @@ test("EN-120 a refusal shows at every bolt at once, a wait when it lasts, and ne
 test("EN-120 a crowd with one token hides no other refusal, and its retries are not logged", () => {
   const verdict = play(
     "20s",
-    "{at: 40s, do: enrol, on: b1, hostname: web1.b3.example.com}",
-    '{at: 41s, do: enrol, on: b1, envoys: 50, hostname: "x{n}.nowhere.example.com"}',
-    "{at: 45s, do: enrol, on: b1, hostname: web2.b3.example.com}",
+    "{at: 40s, do: enroll, on: b1, hostname: web1.b3.example.com}",
+    '{at: 41s, do: enroll, on: b1, envoys: 50, hostname: "x{n}.nowhere.example.com"}',
+    "{at: 45s, do: enroll, on: b1, hostname: web2.b3.example.com}",
   );
   const { refusedEnrollments: shown = [] } = statusOf(verdict, "b2");
   expect(shown.length).toBe(32);

@@ -175,7 +175,16 @@ test("CL-3 a dry run of a removal needs no confirmation", async () => {
 test("CL-3 a removal takes cuts and the recovery key from a file that only its owner can read", async () => {
   const folder = tempFolder();
   const answers: Answers = () =>
-    json({ type: "removed", target: west, row: genesis, by: east, cut: [genesis], notAsked: [], waiting: 0, dryRun: false });
+    json({
+      type: "removed",
+      target: west,
+      row: genesis,
+      by: east,
+      cut: [genesis],
+      notAsked: [],
+      waiting: 0,
+      dryRun: false,
+    });
   const seed = planted;
   writeFileSync(join(folder, "open.key"), seed, { mode: 0o644 });
   writeFileSync(join(folder, "r.key"), `${seed}\n`, { mode: 0o600 });

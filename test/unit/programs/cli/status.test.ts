@@ -26,10 +26,7 @@ test("status shows every bolt with key, marks, age, path and envoys below the st
 });
 
 test("columns and states are named as on the pages, also for --filter and --sort-by", async () => {
-  const bolts = [
-    boltReport({ id: east, name: "east-1", ageMs: 900 }),
-    boltReport({ marks: ["stale"], ageMs: 300 }),
-  ];
+  const bolts = [boltReport({ id: east, name: "east-1", ageMs: 900 }), boltReport({ marks: ["stale"], ageMs: 300 })];
   const named = async (options: string): Promise<string> => {
     const { out } = await runAt(`spanner bolt list -o name ${options}`, () => statusAnswer({ bolts }));
     return out.trim().replaceAll("\n", " ");

@@ -11,7 +11,7 @@ function findings(distort: (act: AgentAct) => AgentAct | null): string {
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: publish, on: b1, says: one}",
-    "  - {at: 2s, do: enrol, on: b1, hostname: web1.b1.example.com}",
+    "  - {at: 2s, do: enroll, on: b1, hostname: web1.b1.example.com}",
     '  - {at: 30s, fault: lost-answer, envoys: "*", says: same, until: 2m}',
     '  - {at: 31s, fault: agent-restart, envoys: "*"}',
     "settle: 1m",

@@ -15,9 +15,9 @@ bolts: {count: 1, checkin: 5s${bolts}}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: make-token, on: b1, as: t, ${token}}
-  - {at: 2s, do: enrol-with, enrollment_token: t, hostname: web1.b1.example.com}
+  - {at: 2s, do: enroll-with, enrollment_token: t, hostname: web1.b1.example.com}
 ${steps.map((step) => `  - {at: 20s, ${step}}\n`).join("")}
-  - {at: 90s, do: enrol-with, enrollment_token: t, hostname: ${late}.b1.example.com}`;
+  - {at: 90s, do: enroll-with, enrollment_token: t, hostname: ${late}.b1.example.com}`;
   const loaded = loadScenario(text, "test.yaml");
   const scenario = required(loaded.ok ? loaded.scenario : undefined, JSON.stringify(loaded));
   const run = playUntil(scenario, { seed: 1, inBytes: false, realCrypto: false, keepRecords: 0 }, 91_000_000);
@@ -98,7 +98,7 @@ describe("SM-9: the judges of enrollments", () => {
   });
 
   it("find a grace that begins anew although the license has stayed full", () => {
-    const steps = ["do: enrol, on: b1, envoys: 9, hostname: 'db{n}.b1.example.com'"];
+    const steps = ["do: enroll, on: b1, envoys: 9, hostname: 'db{n}.b1.example.com'"];
     const run = played(steps, "hostnames: 'web*', uses: 1", "late", ", nodes: 10");
     const server = run.bolt("b1");
     run.checker.check();

@@ -13,7 +13,7 @@ function violations(harm: string, tamper: (envoy: SimEnvoy) => void): string {
     "bolts: {count: 1, tier1: 5s, checkin: 10s, each: {b1: {standalone: true}}}",
     "settle: 70s",
     "steps:",
-    "  - {at: 1s, do: enrol, on: b1, hostname: web.example.com}",
+    "  - {at: 1s, do: enroll, on: b1, hostname: web.example.com}",
     `  - {at: 2s, ${onPort(1)}}`,
     `  - {at: 40s, ${onPort(2)}, plan: {waves: [rest], guard: 5s}, harm: {resource: file /etc/site.conf, ${harm}}}`,
   ];

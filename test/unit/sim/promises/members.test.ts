@@ -13,7 +13,7 @@ bolts: {count: 2, tier1: 2s, checkin: 4s}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}
-  - {at: 5s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
+  - {at: 5s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
 `;
 
 function begin(): ScenarioRun {

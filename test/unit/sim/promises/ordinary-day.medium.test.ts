@@ -24,7 +24,7 @@ function findings(noise: string, why?: HaltReport["why"]): string {
     `settle: ${why === undefined ? "200s" : "40s"}`,
     "steps:",
     "  - {at: 1s, do: publish, on: b1, says: old}",
-    '  - {at: 2s, do: enrol, on: b1, envoys: 11, hostname: "web{n}"}',
+    '  - {at: 2s, do: enroll, on: b1, envoys: 11, hostname: "web{n}"}',
     "  - {at: 30s, do: publish, on: b1, says: new, plan: {waves: [{match: [web1]}, rest]}}",
     `  - {at: 95s, ${noise}}`,
   ];

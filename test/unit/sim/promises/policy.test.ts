@@ -31,7 +31,7 @@ function violationsAfter(tamper: (run: ScenarioRun) => void, atS = 200, ...steps
     ...[
       "{at: 0s, do: found, on: b1}",
       "{at: 1s, do: admit, bolts: b2, by: b1}",
-      `{at: 3s, do: enrol, on: b1, hostname: ${hostname}}`,
+      `{at: 3s, do: enroll, on: b1, hostname: ${hostname}}`,
       "{at: 5s, do: publish, on: b1, says: one}",
       "{at: 7s, do: publish, on: b2, says: two}",
       ...steps,

@@ -25,7 +25,7 @@ function played(tamper: Tamper, atS: number, publish = plan, settle = "40s", ...
     `settle: ${settle}`,
     "steps:",
     ...[
-      '{at: 1s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}',
+      '{at: 1s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}',
       "{at: 2s, do: publish, on: b1, says: old}",
       `{at: 60s, do: publish, on: b1, says: new, ${publish}}`,
       ...steps,

@@ -13,7 +13,7 @@ test("SM-9 a search has to have the entries about its machine or bolt, and no ot
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: b2, by: b1}",
-    "  - {at: 10s, do: enrol, on: b1, hostname: one.b1.example.com}",
+    "  - {at: 10s, do: enroll, on: b1, hostname: one.b1.example.com}",
     "  - {at: 30s, do: rename, on: b1, envoys: one.b1.example.com, to: two.b1.example.com}",
     "  - {at: 60s, do: rename, on: b1, envoys: two.b1.example.com, to: three.b2.example.com}",
   ]);

@@ -15,7 +15,7 @@ function violationsOf(steps: readonly string[], falsify: (run: ScenarioRun) => v
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: b2, by: b1}",
-    '  - {at: 5s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}',
+    '  - {at: 5s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}',
     "  - {at: 10s, do: verify, on: b1}",
     ...steps.map((step) => `  - {${step}}`),
   ];
@@ -58,7 +58,7 @@ const move = "at: 20s, do: reassign, on: b2, envoy: web1.b1.example.com, from: b
 function groupWithToken(ttl: string): string[] {
   return [
     `at: 11s, do: make-token, on: b2, as: group, hostnames: "{id}.b1.example.com", ttl: ${ttl}`,
-    'at: 12s, do: enrol-with, enrollment_token: group, hostname: "{id}"',
+    'at: 12s, do: enroll-with, enrollment_token: group, hostname: "{id}"',
     "at: 150s, do: doctor, on: b1",
   ];
 }

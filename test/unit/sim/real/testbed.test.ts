@@ -22,7 +22,7 @@ test.each([
   [[...two, "- {at: 1s, fault: disk-fsync, bolt: b1}"], "5:19 Real disks"],
   [[...two, "- {at: 1s, do: mark, bolt: b1, as: m}"], "5:16 No command"],
   [[...two, "expect:", "- {always: {on: b1, busiest_second: 3}}"], "6:3 The load"],
-  [[...two, "- {at: 1s, do: enrol, on: [b1, b2], envoys: 51, hostname: 'w{n}.{name}.example.com'}"], "102 agents"],
+  [[...two, "- {at: 1s, do: enroll, on: [b1, b2], envoys: 51, hostname: 'w{n}.{name}.example.com'}"], "102 agents"],
   [[...two, "- {at: 61m, do: verify, on: b1}"], "more than an hour"],
   [["bolts: {count: 33}", "steps: []"], "2:16 This makes 33 servers"],
   [["bolts: {count: 1, spanner_id: 'no id!'}", "steps: []"], "vigosrv would refuse spanner.spanner_id of b1"],

@@ -22,7 +22,7 @@ function drainToDying(ms: number, ...more: readonly string[]): unknown {
   const verdict = playLines([
     "name: a target dies in a drain",
     ...four,
-    '  - {at: 30s, do: enrol, on: b1, envoys: 20, hostname: "web{n}.b3.example.com", beside: b1}',
+    '  - {at: 30s, do: enroll, on: b1, envoys: 20, hostname: "web{n}.b3.example.com", beside: b1}',
     "  - {at: 60s, do: drain, on: b3, bolt: b3}",
     `  - {at: ${60_000 + ms}ms, fault: power-cut, bolt: b2${more.length === 0 ? "" : ", until: 5m"}}`,
     "  - {at: 105s, do: takeover, on: b1, bolt: b2}",
@@ -51,7 +51,7 @@ test("PL-18 a bolt that is back hears who has left it, also from one it is linke
   const verdict = playLines([
     "name: linked later",
     ...four,
-    "  - {at: 30s, do: enrol, on: b1, hostname: web1.b2.example.com, beside: b1}",
+    "  - {at: 30s, do: enroll, on: b1, hostname: web1.b2.example.com, beside: b1}",
     "  - {at: 60s, fault: power-cut, bolt: b2, until: 200s}",
     "  - {at: 105s, do: takeover, on: b1, bolt: b2}",
     "  - {at: 195s, fault: bridge, groups: [[b2], [b1]], by: b4, until: 400s}",
@@ -67,7 +67,7 @@ test("PL-19 who was taken out of a dead bolt stays out when who remembers it is 
   const verdict = playLines([
     "name: away at the return",
     ...four,
-    "  - {at: 30s, do: enrol, on: b1, hostname: web1.b2.example.com}",
+    "  - {at: 30s, do: enroll, on: b1, hostname: web1.b2.example.com}",
     "  - {at: 55s, fault: agent-crash, envoys: web1.b2.example.com}",
     "  - {at: 60s, fault: power-cut, bolt: b2, until: 180s}",
     "  - {at: 105s, do: takeover, on: b1, bolt: b2}",
@@ -85,7 +85,7 @@ test("a machine that was installed anew again and again is found at a bolt that 
   const envoy = "web1.b2.example.com";
   const lives = Array.from({ length: 10 }, (_, life) => [
     ...(life === 0 ? [] : [`  - {at: ${22 + 20 * life}s, do: take-out, on: b2, envoy: ${envoy}}`]),
-    `  - {at: ${30 + 20 * life}s, do: enrol, on: b2, hostname: ${envoy}, beside: b2}`,
+    `  - {at: ${30 + 20 * life}s, do: enroll, on: b2, hostname: ${envoy}, beside: b2}`,
   ]).flat();
   const verdict = playLines([
     "name: replaced often",
@@ -131,7 +131,7 @@ test("PL-7 who was let in again finds its place by an older disk that names its 
     const verdict = playLines([
       "name: out, in and put back",
       ...four,
-      `  - {at: 30s, do: enrol, on: b1, hostname: ${hostname}}`,
+      `  - {at: 30s, do: enroll, on: b1, hostname: ${hostname}}`,
       `  - {at: 55s, fault: agent-crash, envoys: ${hostname}}`,
       ...(isDead
         ? ["  - {at: 60s, fault: power-cut, bolt: b2}", "  - {at: 105s, do: takeover, on: b1, bolt: b2}"]
@@ -156,7 +156,7 @@ test("a machine that was installed anew again and again, and moved each time, is
   const envoy = "web1.b1.example.com";
   const lives = Array.from({ length: 20 }, (_, life) => [
     ...(life === 0 ? [] : [`  - {at: ${20 + 40 * life}s, do: take-out, on: b1, envoy: ${envoy}}`]),
-    `  - {at: ${25 + 40 * life}s, do: enrol, on: b1, hostname: ${envoy}, beside: b1}`,
+    `  - {at: ${25 + 40 * life}s, do: enroll, on: b1, hostname: ${envoy}, beside: b1}`,
     `  - {at: ${40 + 40 * life}s, do: reassign, on: b1, envoy: ${envoy}, from: b1, to: b2}`,
   ]).flat();
   const verdict = playLines([

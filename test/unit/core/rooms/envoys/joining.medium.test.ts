@@ -10,7 +10,7 @@ const lone = [
   "name: lone",
   "bolts: {count: 2, tier1: 5s, checkin: 5s, each: {b1: {standalone: true}}}",
   "steps:",
-  '  - {at: 1s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.example.org"}',
+  '  - {at: 1s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.example.org"}',
   "  - {at: 5s, do: publish, on: b1, says: alone}",
 ];
 const grown = [...lone, "  - {at: 20s, do: grow, bolt: b1}"];
@@ -40,7 +40,7 @@ test("a standalone server takes any hostname and says nothing to anyone", () => 
 });
 
 test("GR-2 unadmitted it serves whom it has, and takes nobody new", () => {
-  const late = '  - {at: 40s, do: enrol, on: b1, hostname: "late.example.org", id: late}';
+  const late = '  - {at: 40s, do: enroll, on: b1, hostname: "late.example.org", id: late}';
   const refused = "  - {finally: {answer: late, is: [NOT_A_MEMBER]}}";
   const verdict = playLines([...grown, late, ...expected, refused, "settle: 400s"]);
   expect(verdict.violations).toEqual([]);
@@ -55,7 +55,7 @@ test("a token of the spanner a server was in before is listed nowhere: it lets n
     const answer = askSim(playLines([...grown, ...more, ...served]), "b1", { type: "token-list" });
     return answer.type === "token-list" ? answer.tokens.map(({ pattern }) => pattern) : answer;
   };
-  const again = '  - {at: 70s, do: enrol, on: b1, hostname: "web9.b1.example.com"}';
+  const again = '  - {at: 70s, do: enroll, on: b1, hostname: "web9.b1.example.com"}';
   expect(tokens("  - {at: 60s, do: found, on: b1}")).toEqual([]);
   expect(tokens("  - {at: 60s, do: found, on: b1}", again)).toEqual(["web9.b1.example.com"]);
 });
@@ -116,7 +116,7 @@ test("GR-4 GR-5 a bolt alone in its spanner joins another; an envoy is handed ov
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 0s, do: found, on: b2}",
-    '  - {at: 10s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}',
+    '  - {at: 10s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}',
     "  - {at: 20s, do: admit, bolts: [b3], by: b2}",
     "  - {at: 40s, do: admit, bolts: [b1], by: b3}",
     "  - {at: 60s, do: reassign, on: b2, envoy: web1.b1.example.com, from: b1, to: b2, id: moved}",

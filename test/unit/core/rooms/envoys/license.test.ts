@@ -12,7 +12,7 @@ const two = (bolts: string): string[] => [
   "  - {at: 1s, do: admit, bolts: [b2], by: b1}",
 ];
 const enroll = (at: number, on: string, envoys: number, letter = "a"): string =>
-  `  - {at: ${at}s, do: enrol, on: ${on}, envoys: ${envoys}, hostname: "${letter}{n}.${on}.example.com"}`;
+  `  - {at: ${at}s, do: enroll, on: ${on}, envoys: ${envoys}, hostname: "${letter}{n}.${on}.example.com"}`;
 
 /** The license as the operator of a bolt sees it. */
 function licenseOf(verdict: Verdict, bolt: string): LicenseReport {
@@ -97,7 +97,7 @@ test("the correction of a slow clock does not end a license early", () => {
     "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
     "  - {at: 70s, fault: clock-jump, bolt: b3, by: 2d}",
     "expect:",
-    "  - {at: 95s, expect: {on: b3, licence: warning}}",
+    "  - {at: 95s, expect: {on: b3, license: warning}}",
     "settle: 100s",
   ]);
   expect(verdict.violations).toEqual([]);
@@ -111,8 +111,8 @@ test("BO-3 T56 a clock set back before the start revives nothing where most othe
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}",
     "expect:",
-    "  - {at: 20s, expect: {on: b4, licence: warning}}",
-    "  - {at: 80s, expect: {on: b4, licence: blocked}}",
+    "  - {at: 20s, expect: {on: b4, license: warning}}",
+    "  - {at: 80s, expect: {on: b4, license: blocked}}",
     "settle: 100s",
   ]);
   expect(verdict.violations).toEqual([]);

@@ -24,7 +24,7 @@ function letInAgain(): { readonly verdict: Verdict; readonly envoy: SimEnvoy } {
   const verdict = playLines([
     "name: let in again",
     ...three,
-    `  - {at: 30s, do: enrol, on: b1, hostname: ${hostname}, beside: b3}`,
+    `  - {at: 30s, do: enroll, on: b1, hostname: ${hostname}, beside: b3}`,
     `  - {at: 50s, do: reassign, on: b1, envoy: ${hostname}, from: b1, to: b2}`,
     `  - {at: 80s, do: take-out, on: b1, envoy: ${hostname}}`,
     `  - {at: 85s, do: pin, on: b1, hostname: ${hostname}, to: b3}`,
@@ -70,7 +70,7 @@ test("PL-18 PL-21 whom others took before a disk was put back takes no seat ther
     "name: put back",
     ...three,
     "  - {at: 25s, fault: keep-image, bolt: b2, as: before}",
-    '  - {at: 31s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b2.example.com", beside: b1}',
+    '  - {at: 31s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com", beside: b1}',
     "  - {at: 60s, fault: power-cut, bolt: b2}",
     "  - {at: 105s, do: takeover, on: b3, bolt: b2}",
     "  - {at: 4m, do: take-out, on: b3, envoy: web1.b2.example.com}",
@@ -88,7 +88,7 @@ test("a machine that was replaced while its bolt was away comes in there with th
   const verdict = playLines([
     "name: replaced",
     ...three,
-    "  - {at: 31s, do: enrol, on: b2, hostname: web1.b2.example.com, beside: b1}",
+    "  - {at: 31s, do: enroll, on: b2, hostname: web1.b2.example.com, beside: b1}",
     "  - {at: 60s, fault: power-cut, bolt: b2, until: 6m}",
     "  - {at: 105s, do: takeover, on: b3, bolt: b2}",
     "  - {at: 5m, do: take-out, on: b3, envoy: web1.b2.example.com, replace: true}",
@@ -107,7 +107,7 @@ test("EN-3 PL-10 who asks for its place anew while its bolt is away waits for it
   const verdict = playLines([
     "name: asks anew",
     ...three,
-    "  - {at: 30s, do: enrol, on: b1, hostname: web1.b2.example.com}",
+    "  - {at: 30s, do: enroll, on: b1, hostname: web1.b2.example.com}",
     "  - {at: 60s, fault: power-cut, bolt: b2}",
     "  - {at: 100s, do: pin, on: b1, hostname: web1.b2.example.com, to: b1}",
     "settle: 20s",
@@ -126,7 +126,7 @@ test("PL-19 who was let in again while all who remember its removal were away st
   const verdict = playLines([
     "name: nobody remembers",
     ...three,
-    `  - {at: 30s, do: enrol, on: b3, hostname: ${hostname}}`,
+    `  - {at: 30s, do: enroll, on: b3, hostname: ${hostname}}`,
     `  - {at: 50s, do: reassign, on: b1, envoy: ${hostname}, from: b1, to: b2}`,
     `  - {at: 80s, do: take-out, on: b1, envoy: ${hostname}}`,
     `  - {at: 85s, do: pin, on: b1, hostname: ${hostname}, to: b3}`,
@@ -150,7 +150,7 @@ test("PL-19 who is let in again and again while some are away always begins abov
   const verdict = playLines([
     "name: again and again",
     ...three.map((line) => line.replace("count: 3", "count: 4").replace("[b2, b3]", "[b2, b3, b4]")),
-    `  - {at: 30s, do: enrol, on: b4, hostname: ${hostname}}`,
+    `  - {at: 30s, do: enroll, on: b4, hostname: ${hostname}}`,
     "settle: 5s",
   ]);
   const envoy = required(verdict.run.world.envoys[0], "it");
@@ -187,7 +187,7 @@ test("EN-3 who asks for its place anew has it at a bolt that was taken for dead 
   const verdict = playLines([
     "name: fenced alive",
     ...three,
-    `  - {at: 30s, do: enrol, on: b1, hostname: ${hostname}}`,
+    `  - {at: 30s, do: enroll, on: b1, hostname: ${hostname}}`,
     `  - {at: 60s, fault: agent-crash, envoys: ${hostname}}`,
     "  - {at: 60s, fault: power-cut, bolt: b2, until: 2m}",
     "  - {at: 90s, do: takeover, on: b1, bolt: b2}",
@@ -206,7 +206,7 @@ test("PL-18 a bolt that has forgotten an envoy, whose machine was put back too, 
     "name: both forgot",
     ...three,
     "  - {at: 25s, fault: keep-image, bolt: b3, as: before}",
-    "  - {at: 30s, do: enrol, on: b1, hostname: web1.b3.example.com}",
+    "  - {at: 30s, do: enroll, on: b1, hostname: web1.b3.example.com}",
     '  - {at: 50s, fault: agent-keep-image, envoys: "*", as: before}',
     "  - {at: 60s, do: reassign, on: b1, envoy: web1.b3.example.com, from: b3, to: b2}",
     // Its bolt told that it is offline before it was back, and has told nothing new since.
@@ -228,7 +228,7 @@ test("PL-18 a bolt that was cut off while others took its envoys asks those too 
     "  - {at: 2s, do: admit, bolts: [b2, b4], by: b1}",
     "  - {at: 5s, do: invite, on: b1, as: for-b3}",
     "  - {at: 6s, do: join, bolt: b3, with: for-b3}",
-    '  - {at: 33s, do: enrol, on: b4, envoys: 2, hostname: "web{n}.b4.example.com"}',
+    '  - {at: 33s, do: enroll, on: b4, envoys: 2, hostname: "web{n}.b4.example.com"}',
     '  - {at: 67s, fault: agent-keep-image, envoys: "*", as: before}',
     "  - {at: 247271ms, do: reassign, on: b2, envoy: web2.b4.example.com, from: b4, to: b1}",
     // b1 finds b3 at once when it is back, and b2 later.

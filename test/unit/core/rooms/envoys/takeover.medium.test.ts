@@ -10,7 +10,7 @@ const three = [
   "steps:",
   "  - {at: 0s, do: found, on: b1}",
   "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-  '  - {at: 30s, do: enrol, on: b2, envoys: 10, hostname: "web{n}.b1.example.com"}',
+  '  - {at: 30s, do: enroll, on: b2, envoys: 10, hostname: "web{n}.b1.example.com"}',
 ];
 const crash = (until: string): string => `  - {at: 60s, fault: crash, bolt: b1, until: ${until}}`;
 const takeover = (at: string, on = "b2", id = "dead"): string =>
@@ -40,7 +40,7 @@ test("every agent holds a list of all bolts, and a new one when a bolt has joine
 test("a list names the owner, then active bolts, then drained ones", () => {
   for (const drained of ["b2", "b3"]) {
     const active = drained === "b2" ? "b3" : "b2";
-    const there = three.map((line) => line.replace("enrol, on: b2", "enrol, on: b1"));
+    const there = three.map((line) => line.replace("enroll, on: b2", "enroll, on: b1"));
     const verdict = playLines([...there, `  - {at: 40s, do: drain, on: b1, bolt: ${drained}}`, "settle: 40s"]);
     const lists = verdict.run.world.envoys.map(({ saved }) =>
       saved?.fallback?.message.endpoints.map(({ bolt }) => verdict.run.world.byId(bolt)?.name),
@@ -52,7 +52,7 @@ test("a list names the owner, then active bolts, then drained ones", () => {
 test("the first agent has a list with its enrollment, and is adopted though its owner dies at once", () => {
   const verdict = playLines([
     ...three.slice(0, -1),
-    "  - {at: 30s, do: enrol, on: b2, hostname: web.b1.example.com}",
+    "  - {at: 30s, do: enroll, on: b2, hostname: web.b1.example.com}",
     "  - {at: 30050ms, fault: crash, bolt: b1}",
     takeover("60s"),
     "settle: 60s",
@@ -68,7 +68,7 @@ test("agents that know no bolt but a drained one are adopted there, and handed o
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: [b2], by: b1}",
-    '  - {at: 30s, do: enrol, on: b1, envoys: 10, hostname: "web{n}.b1.example.com"}',
+    '  - {at: 30s, do: enroll, on: b1, envoys: 10, hostname: "web{n}.b1.example.com"}',
     "  - {at: 40s, do: drain, on: b1, bolt: b2}",
     "  - {at: 60s, fault: crash, bolt: b1}",
     "  - {at: 70s, do: admit, bolts: [b3], by: b2}",
@@ -170,7 +170,7 @@ test("PL-16 a fenced bolt takes no offers, and a drain of one that is gone tells
   const cut = "  - {at: 60s, fault: partition, groups: [[b1], [b2, b3]], until: 120s}";
   const verdict = playLines([
     ...three,
-    '  - {at: 30s, do: enrol, on: b2, envoys: 1, hostname: "db{n}.b2.example.com"}',
+    '  - {at: 30s, do: enroll, on: b2, envoys: 1, hostname: "db{n}.b2.example.com"}',
     cut,
     takeover("90s"),
     "  - {at: 95s, do: drain, on: b2, bolt: b1, id: gone}",
@@ -197,7 +197,7 @@ test("PL-26 PL-18 a bolt whose removal is undone hears of it, and counts those a
   const story = [
     ...three.slice(0, 4),
     "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-    '  - {at: 30s, do: enrol, on: b1, envoys: 10, hostname: "web{n}.b3.example.com"}',
+    '  - {at: 30s, do: enroll, on: b1, envoys: 10, hostname: "web{n}.b3.example.com"}',
     "  - {at: 50s, fault: agent-crash, envoys: web1.b3.example.com, until: 150s}",
     '  - {at: 50s, do: claim, bolt: b2, patterns: ["*.b2.example.com", "*.b2.example.org"]}',
     "  - {at: 55s, do: mark, bolt: b2, as: honest}",

@@ -19,7 +19,7 @@ function played(steps: readonly string[] = [], onCheck?: (atUs: number, run: Sce
   const all = [
     "{at: 0s, do: found, on: b1}",
     "{at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-    '{at: 10s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}',
+    '{at: 10s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}',
     "{at: 12s, do: publish, on: b1, says: old}",
     ...steps,
   ];

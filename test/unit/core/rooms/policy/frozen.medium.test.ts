@@ -20,7 +20,7 @@ function played(bolts: 1 | 2, steps: readonly string[]): Verdict {
     "{at: 40s, do: freeze, on: b1}",
     ...steps,
     `{at: 90s, fault: crash, bolt: b${bolts}, until: 92s}`,
-    `{at: 95s, do: enrol, on: b${bolts}, hostname: web1.b${bolts}.example.com}`,
+    `{at: 95s, do: enroll, on: b${bolts}, hostname: web1.b${bolts}.example.com}`,
   ];
   const head = `bolts: {count: ${bolts}, tier1: 5s, checkin: 5s, each: {b1: {standalone: ${bolts === 1}}}}`;
   const verdict = playLines(["name: frozen", head, "settle: 60s", "steps:", ...all.map((step) => `  - ${step}`)]);

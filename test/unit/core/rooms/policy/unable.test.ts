@@ -21,8 +21,8 @@ resources:
 test("a publish and its dry run name them by system and cause, on all bolts, unless a condition spares them", () => {
   const verdict = playLines([
     ...threeBolts.slice(0, 5),
-    '  - {at: 30s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}',
-    '  - {at: 30s, do: enrol, on: b3, envoys: 3, hostname: "db{n}.b3.example.com"}',
+    '  - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}',
+    '  - {at: 30s, do: enroll, on: b3, envoys: 3, hostname: "db{n}.b3.example.com"}',
     '  - {at: 40s, do: set-facts, envoys: "db*", facts: {system: alpine, family: alpine}}',
     '  - {at: 40s, do: set-facts, envoys: "web1.*", facts: {system: rocky, family: redhat, release: "9.4"}}',
     "settle: 90s",

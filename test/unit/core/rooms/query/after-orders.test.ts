@@ -18,7 +18,7 @@ function spanner(): Verdict {
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: b2, by: b1}",
     "  - {at: 5s, do: publish, on: b1, says: one}",
-    '  - {at: 10s, do: enrol, on: [b1, b2], envoys: 2, hostname: "web{n}.{name}.example.com"}',
+    '  - {at: 10s, do: enroll, on: [b1, b2], envoys: 2, hostname: "web{n}.{name}.example.com"}',
     "settle: 5m",
   ]);
 }
@@ -89,7 +89,7 @@ function shownAfter(step: string): { listed: string[]; total: number | undefined
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-    '  - {at: 10s, do: enrol, on: [b1, b2], hostname: "web.{name}.example.com"}',
+    '  - {at: 10s, do: enroll, on: [b1, b2], hostname: "web.{name}.example.com"}',
     `  - ${step}`,
   ];
   const loaded = loadScenario(`${lines.join("\n")}\n`, "test.yaml");

@@ -39,7 +39,7 @@ test("FT-111 every copy has each agent, since when it is offline, and roughly wh
 
 const few = [
   ...threeBolts.slice(0, 5),
-  '  - {at: 30s, do: enrol, on: b3, envoys: 2, hostname: "db{n}.b3.example.com"}',
+  '  - {at: 30s, do: enroll, on: b3, envoys: 2, hostname: "db{n}.b3.example.com"}',
   crash,
 ];
 

@@ -15,9 +15,9 @@ const three = [
   "steps:",
   "  - {at: 0s, do: found, on: b1}",
   "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-  '  - {at: 30s, do: enrol, on: b1, envoys: 6, hostname: "web{n}.b1.example.com"}',
-  '  - {at: 30s, do: enrol, on: b1, envoys: 6, hostname: "app{n}.b2.example.com"}',
-  '  - {at: 30s, do: enrol, on: b3, envoys: 6, hostname: "db{n}.b3.example.com", beside: b1}',
+  '  - {at: 30s, do: enroll, on: b1, envoys: 6, hostname: "web{n}.b1.example.com"}',
+  '  - {at: 30s, do: enroll, on: b1, envoys: 6, hostname: "app{n}.b2.example.com"}',
+  '  - {at: 30s, do: enroll, on: b3, envoys: 6, hostname: "db{n}.b3.example.com", beside: b1}',
 ];
 
 const words = {

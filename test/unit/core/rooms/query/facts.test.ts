@@ -9,8 +9,8 @@ import { advance, anySource, askSim, fanOut, listOf, listOrder, threeBolts } fro
 
 const fleet = [
   ...threeBolts.slice(0, 5),
-  '  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}',
-  '  - {at: 30s, do: enrol, on: b3, envoys: 3, hostname: "db{n}.b3.example.com"}',
+  '  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}',
+  '  - {at: 30s, do: enroll, on: b3, envoys: 3, hostname: "db{n}.b3.example.com"}',
 ];
 const upgraded = '  - {at: 50s, do: set-facts, envoys: "db1.*", facts: {release: "13", kernel: 6.12.43+deb13-amd64}}';
 const db1 = "db1.b3.example.com";

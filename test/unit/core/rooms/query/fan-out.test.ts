@@ -12,9 +12,9 @@ const three = [
   "steps:",
   "  - {at: 0s, do: found, on: b1}",
   "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-  '  - {at: 30s, do: enrol, on: b1, envoys: 12, hostname: "web{n}.b1.example.com"}',
-  '  - {at: 30s, do: enrol, on: b1, envoys: 12, hostname: "app{n}.b2.example.com"}',
-  '  - {at: 30s, do: enrol, on: b1, envoys: 12, hostname: "db{n}.b3.example.com"}',
+  '  - {at: 30s, do: enroll, on: b1, envoys: 12, hostname: "web{n}.b1.example.com"}',
+  '  - {at: 30s, do: enroll, on: b1, envoys: 12, hostname: "app{n}.b2.example.com"}',
+  '  - {at: 30s, do: enroll, on: b1, envoys: 12, hostname: "db{n}.b3.example.com"}',
 ];
 const quiet = "settle: 60s";
 

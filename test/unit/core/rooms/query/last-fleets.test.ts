@@ -10,7 +10,7 @@ const lost = [
   "steps:",
   "  - {at: 0s, do: found, on: b1}",
   "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-  '  - {at: 10s, do: enrol, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}',
+  '  - {at: 10s, do: enroll, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}',
   "  - {at: 50s, fault: power-cut, bolt: b3}",
   "  - {at: 50s, fault: power-cut, bolt: b1, until: 100s}",
   "  - {at: 50s, fault: power-cut, bolt: b2, until: 100s}",

@@ -20,7 +20,7 @@ function spanner(): Pick<Verdict, "run"> {
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: b2, by: b1}",
     "  - {at: 30s, fault: partition, groups: [[b1], [b2]], until: 3m}",
-    '  - {at: 40s, do: enrol, on: b2, envoys: 12, hostname: "web{n}.b2.example.com"}',
+    '  - {at: 40s, do: enroll, on: b2, envoys: 12, hostname: "web{n}.b2.example.com"}',
     "  - {at: 299s, fault: partition, groups: [[b1], [b2]], until: 6m}",
   ];
   const loaded = loadScenario(`${lines.join("\n")}\n`, "test.yaml");

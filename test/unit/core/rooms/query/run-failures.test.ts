@@ -17,8 +17,8 @@ function three(envoys: number, each = "{}"): Verdict {
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-    `  - {at: 30s, do: enrol, on: b1, envoys: ${envoys}, hostname: "web{n}.b1.example.com"}`,
-    `  - {at: 30s, do: enrol, on: b1, envoys: ${envoys}, hostname: "app{n}.b2.example.com"}`,
+    `  - {at: 30s, do: enroll, on: b1, envoys: ${envoys}, hostname: "web{n}.b1.example.com"}`,
+    `  - {at: 30s, do: enroll, on: b1, envoys: ${envoys}, hostname: "app{n}.b2.example.com"}`,
     "settle: 60s",
   ]);
 }

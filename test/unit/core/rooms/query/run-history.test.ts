@@ -15,7 +15,7 @@ function three(envoys = 1, each = "{}", intervals = "tier1: 2s, checkin: 1s"): V
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-    `  - {at: 10s, do: enrol, on: b1, envoys: ${envoys}, hostname: "web{n}.b1.example.com"}`,
+    `  - {at: 10s, do: enroll, on: b1, envoys: ${envoys}, hostname: "web{n}.b1.example.com"}`,
     "settle: 20s",
   ]);
 }

@@ -13,8 +13,8 @@ const three = [
   "steps:",
   "  - {at: 0s, do: found, on: b1}",
   "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-  '  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}',
-  '  - {at: 30s, do: enrol, on: b1, envoys: 3, hostname: "app{n}.b2.example.com"}',
+  '  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}',
+  '  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "app{n}.b2.example.com"}',
   "settle: 60s",
 ];
 
@@ -124,13 +124,13 @@ test("QU-1 who does not answer is named, nothing stands in for it, and the next 
 test("runs of a machine that was replaced at a dead bolt are found by its hostname", () => {
   const hostname = "db1.b3.example.com";
   const dead = [
-    `  - {at: 30s, do: enrol, on: b1, hostname: ${hostname}}`,
+    `  - {at: 30s, do: enroll, on: b1, hostname: ${hostname}}`,
     `  - {at: 60s, fault: agent-crash, envoys: ${hostname}}`,
     "  - {at: 60s, fault: power-cut, bolt: b3}",
     "  - {at: 90s, do: takeover, on: b1, bolt: b3}",
     `  - {at: 110s, do: take-out, on: b2, envoy: ${hostname}, replace: true}`,
     `  - {at: 120s, do: pin, on: b1, hostname: ${hostname}, to: b1}`,
-    `  - {at: 130s, do: enrol, on: b1, hostname: ${hostname}}`,
+    `  - {at: 130s, do: enroll, on: b1, hostname: ${hostname}}`,
   ];
   const verdict = playLines([...three.slice(0, -1), ...dead, "settle: 20s"]);
   report(verdict, hostname, "b1", runOf(1));

@@ -11,7 +11,7 @@ test("QU-13 the envoys of a dead bolt are told by who took them alone, in any or
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-    '  - {at: 30s, do: enrol, on: b3, envoys: 5, hostname: "web{n}.b3.example.com", beside: b1}',
+    '  - {at: 30s, do: enroll, on: b3, envoys: 5, hostname: "web{n}.b3.example.com", beside: b1}',
     "  - {at: 40s, do: publish, on: b1, says: one}",
     "  - {at: 100s, fault: power-cut, bolt: b3}",
     "  - {at: 130s, do: takeover, on: b1, bolt: b3}",
@@ -39,7 +39,7 @@ test("QU-13 envoys that have just gone to others are told once, by bolts that di
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-    '  - {at: 60s, do: enrol, on: b3, envoys: 5, hostname: "web{n}.b3.example.com", beside: b1}',
+    '  - {at: 60s, do: enroll, on: b3, envoys: 5, hostname: "web{n}.b3.example.com", beside: b1}',
     "  - {at: 70s, do: publish, on: b1, says: one}",
   ];
   const count = (verdict: ReturnType<typeof playLines>, demand: typeof local): number =>
@@ -81,7 +81,7 @@ test("QU-2 at versions told while the envoys of a dead bolt go to others, every 
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}",
-    '  - {at: 30s, do: enrol, on: b3, envoys: 60, hostname: "web{n}.b3.example.com", beside: b1}',
+    '  - {at: 30s, do: enroll, on: b3, envoys: 60, hostname: "web{n}.b3.example.com", beside: b1}',
     "  - {at: 200s, fault: power-cut, bolt: b3}",
     "settle: 30s",
   ]);

@@ -15,7 +15,7 @@ function restoredAfter(...steps: string[]): SimProcess {
     ...[
       "at: 0s, do: found, on: b1",
       "at: 1s, do: admit, bolts: [b2], by: b1",
-      "at: 5s, do: enrol, on: b2, hostname: web.b2.example.com",
+      "at: 5s, do: enroll, on: b2, hostname: web.b2.example.com",
       "at: 6s, do: publish, on: b1, says: old",
       "at: 20s, do: backup, bolt: b2, as: night",
       ...steps,
@@ -48,7 +48,7 @@ test("BK-103 a bolt that is cut off beyond the deadline halts only once it has c
 
 test("BK-104 a remembered machine takes one seat, and is offline until it checks in or is removed", () => {
   const b2 = restoredAfter(
-    'at: 21s, do: enrol, on: b2, envoys: 3, hostname: "db{n}.b2.example.com"',
+    'at: 21s, do: enroll, on: b2, envoys: 3, hostname: "db{n}.b2.example.com"',
     "at: 39s, fault: agent-crash, envoys: db1.*",
     "at: 39s, fault: agent-crash, envoys: db2.*",
     "at: 40s, do: restore, bolt: b2, backup: night",

@@ -24,7 +24,7 @@ test.each([
     "bolts: {count: 1, checkin: 10s, each: {b1: {standalone: true}}}",
     "settle: 3m",
     "steps:",
-    `  - {at: 1s, do: enrol, on: b1, hostname: ${host}}`,
+    `  - {at: 1s, do: enroll, on: b1, hostname: ${host}}`,
     `  - {at: 2s, ${version(1)}}`,
     `  - {at: 30s, ${version(2)}, plan: {waves: [rest], bake: 1m, guard: 10s, ${plan}},`,
     `     harm: {${harm}, resource: file /etc/site.conf, contains: listen 2;}}`,

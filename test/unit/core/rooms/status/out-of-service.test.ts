@@ -14,7 +14,7 @@ test("a drained bolt is named to its new machines, and of a dead one status tell
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-    '  - {at: 20s, do: enrol, on: b1, envoys: 3, hostname: "web{n}.b3.example.com"}',
+    '  - {at: 20s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b3.example.com"}',
     "  - {at: 30s, do: drain, on: b1, bolt: b2}",
     "settle: 60s",
   ]);

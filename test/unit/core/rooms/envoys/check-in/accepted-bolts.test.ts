@@ -18,7 +18,7 @@ function ownersAfter(...steps: string[]): string[] {
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-    "  - {at: 15s, do: enrol, on: b3, envoys: 4, hostname: 'web{n}.b2.example.com'}",
+    "  - {at: 15s, do: enroll, on: b3, envoys: 4, hostname: 'web{n}.b2.example.com'}",
     ...steps.map((step, at) => `  - {at: ${40 + 20 * at}s, ${step}}`),
     ...(isRefused ? ["expect: [{finally: {answer: no, is: [BOLT_NOT_ACCEPTED]}}]"] : []),
   ];

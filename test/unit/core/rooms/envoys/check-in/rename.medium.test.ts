@@ -21,7 +21,7 @@ function played(...steps: readonly string[]): Verdict {
   return verdict;
 }
 
-const enroll = (at: number, name: string): string => `at: ${at}s, do: enrol, on: b1, hostname: ${name}.example.com`;
+const enroll = (at: number, name: string): string => `at: ${at}s, do: enroll, on: b1, hostname: ${name}.example.com`;
 const rename = (at: number, from: string, to: string): string =>
   `at: ${at}s, do: rename, on: b3, envoys: ${from}.example.com, to: ${to}.example.com`;
 const fleetOf = (verdict: Verdict): string[] =>
@@ -44,7 +44,7 @@ test("EN-4 a name that is taken, nobody's or not the token's changes nothing", (
   const pin = "at: 20s, do: pin, on: b1, hostname: db.b2.example.com, to: b3";
   const tries = [
     ...["db.b1", "db.b2", "db.nowhere"].map((name) => [rename(40, "web.b1", name)]),
-    ...["app.b1", "app.b2"].map((name) => [`${rename(40, "web.b1", name)}, voucher: "web*.b1.example.com"`]),
+    ...["app.b1", "app.b2"].map((name) => [`${rename(40, "web.b1", name)}, token_for: "web*.b1.example.com"`]),
     [pin, rename(40, "web.b1", "db.b2")],
   ];
   for (const steps of tries)

@@ -120,7 +120,7 @@ test("a machine that came in its bolt's last moments is served once it is admitt
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
     "  - {at: 20s, fault: isolate, bolts: b3, until: 41s}",
-    "  - {at: 21s, do: enrol, on: b3, envoys: 2, hostname: 'web{n}.b3.example.com'}",
+    "  - {at: 21s, do: enroll, on: b3, envoys: 2, hostname: 'web{n}.b3.example.com'}",
     "  - {at: 40s, do: remove, on: b1, bolt: b3}",
     "  - {at: 120s, do: admit-envoy, on: b2, envoy: web1.b3.example.com}",
     "  - {at: 121s, fault: stop, bolt: b3}",
@@ -141,7 +141,7 @@ test.each([
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: b2, by: b1}",
-    "  - {at: 15s, do: enrol, on: b2, hostname: web.b2.example.com}",
+    "  - {at: 15s, do: enroll, on: b2, hostname: web.b2.example.com}",
     "  - {at: 39s, fault: pause, bolt: b2}",
     `  - {at: 40s, ${step}}`,
   ]);

@@ -25,7 +25,7 @@ const three = (): Verdict =>
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-    '  - {at: 30s, do: enrol, on: b2, hostname: "web1.b1.example.com"}',
+    '  - {at: 30s, do: enroll, on: b2, hostname: "web1.b1.example.com"}',
     "settle: 20s",
   ]);
 const listAt = (verdict: Verdict, on: string): Extract<AdminAnswer, { type: "token-list" }> => {

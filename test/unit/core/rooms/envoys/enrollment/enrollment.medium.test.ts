@@ -13,7 +13,7 @@ const three = [
   "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
 ];
 const enroll = (at: string, on: string, hostname: string, more = ""): string =>
-  `  - {at: ${at}, do: enrol, on: ${on}, hostname: "${hostname}"${more}}`;
+  `  - {at: ${at}, do: enroll, on: ${on}, hostname: "${hostname}"${more}}`;
 
 function served(verdict: Verdict): number {
   const { envoys, processes } = verdict.run.world;
@@ -67,7 +67,7 @@ test("EN-3 the owner dies after it has written and before it answers the bolt th
       // The token is made early, so that the enrollment is the next write of b3, which keeps the journal of b1.
       '  - {at: 10s, do: make-token, on: b1, as: early, hostnames: "*"}',
       `  - {at: 29s, fault: crash-at-write, bolt: b3, moment: ${moment}, until: 30500ms}`,
-      "  - {at: 30s, do: enrol-with, via: b1, hostname: web.b3.example.com, enrollment_token: early}",
+      "  - {at: 30s, do: enroll-with, via: b1, hostname: web.b3.example.com, enrollment_token: early}",
       "  - {at: 30600ms, do: pin, on: b1, hostname: web.b3.example.com, to: b2}",
       "settle: 120s",
     ]);

@@ -10,7 +10,7 @@ const group = "{id}.b1.example.com";
 const make = (at: string, on: string, ttl: string, as = "t"): string =>
   `at: ${at}, do: make-token, on: ${on}, as: ${as}, hostnames: "${group}", uses: 2, ttl: ${ttl}`;
 const launch = (at: string): string =>
-  `at: ${at}, do: enrol-with, enrollment_token: t, envoys: 2, hostname: "{id}", via: [b1]`;
+  `at: ${at}, do: enroll-with, enrollment_token: t, envoys: 2, hostname: "{id}", via: [b1]`;
 /** The machines live at b1, and fill a token of b2. */
 const running = (ttl = "30d"): string[] => [make("10s", "b2", ttl), launch("11s")];
 const weeksPass = ["b1", "b2", "b3"].map((bolt) => `at: 15s, fault: clock-jump, bolt: ${bolt}, by: 25d`);

@@ -16,7 +16,7 @@ function lines(steps: readonly string[], each = "{}"): string[] {
     "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
     "  - {at: 29s, fault: keep-image, bolt: b2, as: old}",
     "  - {at: 30s, do: make-token, on: b2, as: t, hostnames: '*', uses: 3}",
-    "  - {at: 31s, do: enrol-with, enrollment_token: t, hostname: first.b2.example.com}",
+    "  - {at: 31s, do: enroll-with, enrollment_token: t, hostname: first.b2.example.com}",
     ...steps.map((step) => `  - {${step}}`),
   ];
 }
@@ -31,7 +31,7 @@ const listAt = (verdict: Verdict, on: string): AdminAnswer => askSim(verdict, on
 const enrolled = ({ run }: Verdict): number => run.world.envoys.filter(({ saved }) => saved !== null).length;
 const removal = "at: 70s, do: remove, on: b1, bolt: b2";
 const latecomers =
-  'at: 80s, do: enrol-with, enrollment_token: t, envoys: 3, hostname: "n{n}.b1.example.com", via: [b1]';
+  'at: 80s, do: enroll-with, enrollment_token: t, envoys: 3, hostname: "n{n}.b1.example.com", via: [b1]';
 const withStandby = "{b2: {peers: {standby: b3, sync: one}}}";
 
 test("EN-103 EN-102 the token of a removed bolt stays listed, and lets nobody in although that bolt has a standby", () => {

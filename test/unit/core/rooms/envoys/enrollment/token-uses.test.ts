@@ -21,7 +21,7 @@ function played(bolts: string, uses: number, steps: readonly string[]): Verdict 
 
 const enrolled = ({ run }: Verdict): number => run.world.envoys.filter(({ saved }) => saved !== null).length;
 const enroll = (atS: number, envoys: number, owner: string, via = owner): string =>
-  `at: ${atS}s, do: enrol-with, enrollment_token: t, envoys: ${envoys}, hostname: "m${atS}-{n}.${owner}.example.com", via: ${via}`;
+  `at: ${atS}s, do: enroll-with, enrollment_token: t, envoys: ${envoys}, hostname: "m${atS}-{n}.${owner}.example.com", via: ${via}`;
 
 function usedAt(verdict: Verdict, on: string): number | null | undefined {
   const answer = askSim(verdict, on, { type: "token-list" });

@@ -19,8 +19,8 @@ const four = [
   "steps:",
   "  - {at: 0s, do: found, on: b1}",
   "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-  '  - {at: 30s, do: enrol, on: b2, envoys: 30, hostname: "web{n}.b1.example.com"}',
-  '  - {at: 30s, do: enrol, on: b2, envoys: 30, hostname: "db{n}.b1.example.com"}',
+  '  - {at: 30s, do: enroll, on: b2, envoys: 30, hostname: "web{n}.b1.example.com"}',
+  '  - {at: 30s, do: enroll, on: b2, envoys: 30, hostname: "db{n}.b1.example.com"}',
 ];
 const drain = (more = ""): string => `  - {at: 60s, do: drain, on: b2, bolt: b1, id: drain${more}}`;
 
@@ -136,8 +136,8 @@ test("who was handed over and does not come is named, and the drain is not done"
 
 test("a draining bolt takes no offers and no new hostnames", () => {
   const request = "  - {at: 90s, do: reassign, on: b2, envoy: db1.b2.example.com, from: b2, to: b1, id: back}";
-  const own = '  - {at: 40s, do: enrol, on: b2, envoys: 1, hostname: "db{n}.b2.example.com"}';
-  const late = '  - {at: 95s, do: enrol, on: b2, envoys: 1, hostname: "late{n}.b1.example.com"}';
+  const own = '  - {at: 40s, do: enroll, on: b2, envoys: 1, hostname: "db{n}.b2.example.com"}';
+  const late = '  - {at: 95s, do: enroll, on: b2, envoys: 1, hostname: "late{n}.b1.example.com"}';
   const verdict = playLines([...four, own, drain(), request, late, "settle: 60s"]);
   expect(verdict.run.answers.get("back")).toBe("TARGET_DRAINING");
   expect(verdict.run.envoys.get("late1.b1.example.com")?.saved).toBeNull();
@@ -248,7 +248,7 @@ test("a report on very many envoys is made in pieces, and agents are answered in
 test("a plan made in pieces counts everyone once", () => {
   const many = [
     ...four.slice(0, 5),
-    '  - {at: 30s, do: enrol, on: b2, envoys: 1100, hostname: "web{n}.b1.example.com"}',
+    '  - {at: 30s, do: enroll, on: b2, envoys: 1100, hostname: "web{n}.b1.example.com"}',
   ];
   const request = { type: "start", to: null, perS: 50, dryRun: true } as const;
   const answer = askSim(playLines([...many, "settle: 30s"]), "b2", {

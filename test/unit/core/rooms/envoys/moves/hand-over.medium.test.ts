@@ -16,7 +16,7 @@ const three = [
   "steps:",
   "  - {at: 0s, do: found, on: b1}",
   "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-  '  - {at: 30s, do: enrol, on: b2, envoys: 2, hostname: "web{n}.b1.example.com"}',
+  '  - {at: 30s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b1.example.com"}',
 ];
 const request = "  - {at: 60s, do: reassign, on: b2, envoy: web1.b1.example.com, from: b1, to: b3, id: moved}";
 
@@ -72,7 +72,7 @@ test("PL-10 who was promised a place by two bolts and took one is expected by no
   const hostname = "web1.b3.example.com";
   const verdict = playLines([
     ...three,
-    `  - {at: 30s, do: enrol, on: b2, hostname: ${hostname}}`,
+    `  - {at: 30s, do: enroll, on: b2, hostname: ${hostname}}`,
     `  - {at: 60s, fault: agent-crash, envoys: ${hostname}}`,
     "  - {at: 60s, fault: power-cut, bolt: b3}",
     "  - {at: 90s, do: takeover, on: b1, bolt: b3}",
@@ -104,7 +104,7 @@ const quiet = [
   "steps:",
   "  - {at: 0s, do: found, on: b1}",
   "  - {at: 1s, do: admit, bolts: [b2], by: b1}",
-  "  - {at: 30s, do: enrol, on: b1, hostname: web1.b1.example.com}",
+  "  - {at: 30s, do: enroll, on: b1, hostname: web1.b1.example.com}",
 ];
 const given = "  - {at: 60s, do: reassign, on: b1, envoy: web1.b1.example.com, from: b1, to: b2}";
 

@@ -19,7 +19,7 @@ function site(...steps: string[]): Verdict {
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-    '  - {at: 20s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com", beside: b3}',
+    '  - {at: 20s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com", beside: b3}',
   ];
   return playLines([...lines, ...steps, "settle: 90s"], { inBytes: true });
 }

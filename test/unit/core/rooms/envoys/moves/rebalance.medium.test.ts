@@ -15,7 +15,7 @@ const three = [
   "steps:",
   "  - {at: 0s, do: found, on: b1}",
   "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-  '  - {at: 30s, do: enrol, on: b2, envoys: 20, hostname: "web{n}.b1.example.com"}',
+  '  - {at: 30s, do: enroll, on: b2, envoys: 20, hostname: "web{n}.b1.example.com"}',
 ];
 /** All envoys of b1 are drained, and b1 is active again. */
 const away = [

@@ -194,7 +194,7 @@ test.each([
     `bolts: {count: 1, tier1: 5s, checkin: ${one.checkin}}`,
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
-    '  - {at: 1s, do: enrol, on: b1, hostname: "web1.b1.example.com"}',
+    '  - {at: 1s, do: enroll, on: b1, hostname: "web1.b1.example.com"}',
     "settle: 200s",
   ]);
   const { world } = verdict.run;

@@ -11,12 +11,12 @@ const three = [
   "steps:",
   "  - {at: 0s, do: found, on: b1}",
   "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-  `  - {at: 30s, do: enrol, on: b2, hostname: ${name}}`,
+  `  - {at: 30s, do: enroll, on: b2, hostname: ${name}}`,
 ];
 const out = (at: string, on: string, id: string, more = ""): string =>
   `  - {at: ${at}, do: take-out, on: ${on}, envoy: ${name}, id: ${id}${more}}`;
 const moved = `  - {at: 50s, do: reassign, on: b1, envoy: ${name}, from: b1, to: b3}`;
-const another = (at: string): string => `  - {at: ${at}, do: enrol, on: b2, hostname: ${name}}`;
+const another = (at: string): string => `  - {at: ${at}, do: enroll, on: b2, hostname: ${name}}`;
 
 const codes = ({ run }: Verdict, ...ids: string[]): (string | undefined)[] => ids.map((id) => run.answers.get(id));
 const heldAt = ({ run }: Verdict, bolt: string): number | undefined => run.bolt(bolt).bolt()?.ledger.held();
@@ -84,7 +84,7 @@ test("PL-19 who belonged to a dead bolt is out everywhere, adopted or gone as we
       "steps:",
       "  - {at: 0s, do: found, on: b1}",
       "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-      '  - {at: 30s, do: enrol, on: b3, envoys: 2, hostname: "web{n}.b3.example.com", beside: b1}',
+      '  - {at: 30s, do: enroll, on: b3, envoys: 2, hostname: "web{n}.b3.example.com", beside: b1}',
       ...(isGone ? ["  - {at: 60s, fault: agent-crash, envoys: web1.b3.example.com}"] : []),
       "  - {at: 65s, fault: power-cut, bolt: b3}",
       gone("80s", "b2", "early"),
@@ -111,7 +111,7 @@ const outOfDead = [
   "steps:",
   "  - {at: 0s, do: found, on: b1}",
   "  - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}",
-  "  - {at: 30s, do: enrol, on: b1, hostname: web1.b3.example.com}",
+  "  - {at: 30s, do: enroll, on: b1, hostname: web1.b3.example.com}",
   "  - {at: 60s, fault: agent-crash, envoys: web1.b3.example.com}",
   "  - {at: 65s, fault: power-cut, bolt: b3}",
   "  - {at: 90s, do: takeover, on: b1, bolt: b3}",
@@ -187,8 +187,8 @@ test("a machine named in hex digits is not mistaken for the key of another one",
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-    '  - {at: 30s, do: enrol, on: b1, hostname: "precious.b3.example.com"}',
-    `  - {at: 40s, do: enrol, on: b1, hostname: "${name}"}`,
+    '  - {at: 30s, do: enroll, on: b1, hostname: "precious.b3.example.com"}',
+    `  - {at: 40s, do: enroll, on: b1, hostname: "${name}"}`,
     "settle: 30s",
   ];
   const name = (playLines(story("zzzz")).run.world.envoys[0]?.id ?? "").slice(0, 4);

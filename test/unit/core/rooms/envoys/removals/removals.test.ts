@@ -166,11 +166,11 @@ test("PL-105 a cut does not list a machine that has enrolled again and has anoth
     "steps:",
     "  - {at: 100ms, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
-    "  - {at: 20s, do: enrol, on: b1, envoys: 2, hostname: 'web{n}.b1.example.com'}",
+    "  - {at: 20s, do: enroll, on: b1, envoys: 2, hostname: 'web{n}.b1.example.com'}",
     "  - {at: 30s, do: make-token, on: b2, as: names, hostnames: '*', uses: 5}",
     "  - {at: 40s, do: take-out, on: b3, envoy: web1.b1.example.com}",
     "  - {at: 41s, do: take-out, on: b3, envoy: web2.b1.example.com}",
-    "  - {at: 50s, do: enrol-again, enrollment_token: names, envoys: web1.b1.example.com, via: b1}",
+    "  - {at: 50s, do: enroll-again, enrollment_token: names, envoys: web1.b1.example.com, via: b1}",
     "  - {at: 80s, do: rename-with, enrollment_token: names, envoys: web1.b1.example.com, hostname: db1.b1.example.com}",
   ]);
   const removed = askSim(verdict, "b2", { type: "remove", bolt: "b3", cut: null, recovery: null, dryRun: false });

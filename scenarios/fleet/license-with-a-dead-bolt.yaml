@@ -1,4 +1,4 @@
-name: licence with a dead bolt
+name: license with a dead bolt
 about: >-
   A bolt dies, and its envoys count on with their last number until the others have taken them over. Each counts once, though
   the dead bolt never says that it lost them, also for a bolt that is restarted meanwhile; back again it learns who has gone.
@@ -7,8 +7,8 @@ bolts: {count: 3, tier1: 5s, checkin: 10s, license_mode: aggregate, nodes: 100}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
-  - {at: 20s, do: enrol, on: b1, envoys: 20, hostname: "a{n}.b1.example.com"}
-  - {at: 20s, do: enrol, on: b2, envoys: 5, hostname: "a{n}.b2.example.com"}
+  - {at: 20s, do: enroll, on: b1, envoys: 20, hostname: "a{n}.b1.example.com"}
+  - {at: 20s, do: enroll, on: b2, envoys: 5, hostname: "a{n}.b2.example.com"}
   - {at: 95s, fault: agent-crash, envoys: "a1?.b1.example.com", until: 700s}
   - {at: 100s, fault: crash, bolt: b1, until: 800s}
   - {at: 150s, fault: restart, bolt: b3}
