@@ -2,7 +2,7 @@ name: a standby is promoted while it is behind
 about: >-
   The standby is off while the primary publishes four times, and the primary dies. Machines keep their version at the
   promoted standby. The fix that is published there stays live when the primary starts again, and after its return.
-rules: [PO-101, PO-102, PO-103, PO-104]
+rules: [PO-101, PO-102, PO-103]
 settle: 90s
 bolts:
   count: 2

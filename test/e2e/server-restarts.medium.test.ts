@@ -1,5 +1,5 @@
 /** Real agents come back to a server that has restarted, or has a new TLS key. */
-import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { expectAnswer } from "../../src/programs/trial/trial.ts";

@@ -17,7 +17,6 @@ import { listening } from "../support/file-server.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
 import { newSigner, newTls } from "../support/peer-ends.ts";
 import { tempFolder } from "../support/temp-folder.ts";
-import type { BoltId } from "../../src/core/kernel/id.ts";
 
 interface Bolt {
   readonly port: number;

@@ -8,8 +8,7 @@ import { BulkConnection } from "../../transports/grpc/bulk-connection.ts";
 import { bulkProtocol, dialBulk } from "../../transports/grpc/bulk-socket.ts";
 import type { Pipe } from "../../transports/grpc/pipe.ts";
 import { carrying } from "../../transports/grpc/service.ts";
-import { PeerEnd, bytesOf, newSigner, textOf, unknownTls, type PeerEndOptions } from "../support/peer-ends.ts";
-import { dialRaw } from "../support/raw-peer.ts";
+import { PeerEnd, bytesOf, textOf, unknownTls, type PeerEndOptions } from "../support/peer-ends.ts";
 import { SlowLine } from "../support/slow-line.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
 

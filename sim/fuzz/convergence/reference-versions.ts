@@ -1,4 +1,4 @@
-/** The slow model of the order of versions (PO-7, PO-101 to PO-104). It keeps nothing from one question to the next. */
+/** The slow model of the order of versions (PO-7, PO-101 to PO-103). It keeps nothing from one question to the next. */
 import type { RowId } from "../../../src/core/kernel/id.ts";
 import type { Body, Preface, Row } from "../../../src/core/roster/row.ts";
 import type { PublishedPolicy } from "../../../src/core/roster/view.ts";

@@ -2,7 +2,7 @@
  * The interface of an agent's core: a machine like a bolt, inputs in, effects out, as plain data. The host keeps the
  * private key, signs, and stores before it answers.
  */
-import type { BoltId, EnvoyId } from "../kernel/id.ts";
+import type { EnvoyId } from "../kernel/id.ts";
 import type { Micros } from "../kernel/time.ts";
 import type { AgentReply, AgentRequest, VersionStamp } from "../fleet-model/agent.ts";
 import type { AppliedRun, AwaitedFile, Run, RunTrigger } from "../fleet-model/run.ts";

@@ -3,7 +3,7 @@
  * them. .ci/ready.mjs starts it in the checkout, as a process of its own, because the bundlers keep hundreds of MiB and
  * the process that asked for the build may become a server. Nothing here checks types.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { declarations } from "./declarations.ts";

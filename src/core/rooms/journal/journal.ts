@@ -5,7 +5,7 @@
 import { clonePlain, compareText } from "../../kernel/collections.ts";
 import type { Deadline } from "../../kernel/time.ts";
 import type { LoadPage } from "../../protocol/durable.ts";
-import { journalLimits, type JournalHead, type JournalQuery } from "../../protocol/journal.ts";
+import type { JournalHead } from "../../protocol/journal.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
 import type { Handlers, OutcomeHandlers, Room } from "../room.ts";
 import { failedWrite } from "../storage.ts";

@@ -16,7 +16,7 @@ import { versionNotHere } from "../../../core/protocol/policy.ts";
 import { hexOfBytes } from "../../admin-api/words.ts";
 import { diffText, serverReader } from "../policy/policy-diff.ts";
 import { showPublished, reaches, type Published, type PublishOptions } from "../policy/publish-output.ts";
-import { refusalIn, type Session } from "../session.ts";
+import type { Session } from "../session.ts";
 import { draftOf, newSalt, signDraft, type Draft } from "./draft.ts";
 import { listAfter, requireNoHalt } from "./list-changes.ts";
 import { fetchLive, fetchVersion, ownStacks, type Fetched } from "./live.ts";

@@ -11,7 +11,7 @@ import { hasRoomForCommit } from "../../../core/protocol/version-comment.ts";
 import { rowLimits } from "../../../core/roster/row.ts";
 import { isServerAway, showOutcome } from "../actions.ts";
 import { readOwnStacks } from "../authors/live.ts";
-import { type Published, type PublishOptions } from "../policy/publish-output.ts";
+import type { Published, PublishOptions } from "../policy/publish-output.ts";
 import { Wait, type Look } from "../rollout/wait.ts";
 import {
   isOf,

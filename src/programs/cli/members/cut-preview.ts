@@ -3,7 +3,7 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { whatCutTakes } from "../journal/what-goes.ts";
-import { type Answer, type Session } from "../session.ts";
+import type { Answer, Session } from "../session.ts";
 import { loadRecoveryKey } from "./recovery-key.ts";
 
 /** Undefined if the server cannot tell, because it lacks a row of the cut. */

@@ -33,7 +33,6 @@ import {
 } from "../../../adapters/status/version-lines.ts";
 import { addFreezeCommands } from "../pauses/pause-commands.ts";
 import { askVersions, commitHistory, type Version } from "../git/commit-history.ts";
-import { Refused } from "../../../adapters/os/refused.ts";
 
 export interface Outputs {
   readonly "config status": Answer<"config-status"> & {

@@ -21,7 +21,7 @@ import { stacksBehind } from "../../../core/protocol/policy.ts";
 import { asMutation, showOutcome, wideOnly, type DryRunFields, type MutationOptions } from "../actions.ts";
 import { showMachine } from "./machine-dry-run.ts";
 import { diffText } from "./policy-diff.ts";
-import { type Answer, type Session } from "../session.ts";
+import type { Answer, Session } from "../session.ts";
 import { pauseLines } from "../../../adapters/wording/pause-text.ts";
 import { changeName, otherVersionLines, setbackWarning } from "../../../adapters/wording/publish-text.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";

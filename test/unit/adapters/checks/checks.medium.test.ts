@@ -6,7 +6,6 @@ import { checksOf } from "../../../../sim/world/doctor.ts";
 import { runChecks } from "../../../../src/adapters/checks/checks.ts";
 import { fleetFindings } from "../../../../src/adapters/checks/fleet-checks.ts";
 import { pairFindings } from "../../../../src/adapters/checks/pair-checks.ts";
-import { pauseFindings } from "../../../../src/adapters/checks/pause-checks.ts";
 import { PeerLinks } from "../../../../src/adapters/checks/peer-links.ts";
 import { spannerFindings } from "../../../../src/adapters/checks/spanner-checks.ts";
 import { problemsOf, type Finding } from "../../../../src/adapters/status/finding.ts";

@@ -4,16 +4,7 @@ import type { AnswerJson } from "../../../../src/programs/admin-api/verbs.ts";
 import type { EnvoyId } from "../../../../src/core/kernel/id.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import type { MoveReport } from "../../../../src/core/protocol/moves.ts";
-import {
-  boltReport,
-  east,
-  genesis,
-  json,
-  runAt,
-  statusAnswer,
-  west,
-  type Answers,
-} from "../../../support/cli-world.ts";
+import { east, genesis, json, runAt, statusAnswer, west, type Answers } from "../../../support/cli-world.ts";
 import { noEnvoys } from "../../../../src/core/protocol/fleet.ts";
 
 const envoy = "e7".repeat(32) as EnvoyId;

@@ -48,7 +48,7 @@ import { announce, expectEntry } from "../removals/log-writer.ts";
 import type { Announcement } from "../removals/removals-state.ts";
 import { listedUses } from "./kept-tokens.ts";
 import { endedTokens, firstListed, openTokens, tokensSetting } from "./token-store.ts";
-import { done, refused, type Outcome } from "../../../kernel/refusal.ts";
+import { done, type Outcome } from "../../../kernel/refusal.ts";
 import { isEphemeralPattern, subjectOf, tagDigits, taggedPattern, withoutTag } from "../../../pattern/ephemeral.ts";
 import { linesForToken, type TokenLines } from "../../../policy/token-lines.ts";
 

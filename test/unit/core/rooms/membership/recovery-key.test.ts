@@ -2,11 +2,9 @@
 import { expect, test } from "vitest";
 import type { RowId } from "../../../../../src/core/kernel/id.ts";
 import type { AdminRequest } from "../../../../../src/core/protocol/admin.ts";
-import type { PeerReply } from "../../../../../src/core/protocol/peer.ts";
-import { signJoin } from "../../../../../src/core/wire/join.ts";
 import type { HarnessBolt } from "../../../../support/harness-bolt.ts";
 import { Harness } from "../../../../support/harness.ts";
-import { keyOf, signerOf } from "../../../../support/toy-signatures.ts";
+import { keyOf } from "../../../../support/toy-signatures.ts";
 
 function outcome(bolt: HarnessBolt, request: AdminRequest): string {
   const answer = bolt.execute(request);

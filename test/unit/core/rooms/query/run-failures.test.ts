@@ -1,12 +1,10 @@
 /** Which resources fail now, as any bolt says. */
 import { expect, test } from "vitest";
 import type { Verdict } from "../../../../../sim/play/play.ts";
-import { required } from "../../../../../src/core/kernel/assert.ts";
 import type { AdminAnswer } from "../../../../../src/core/protocol/admin.ts";
 import { advance, askSim } from "../../../../support/sim-fleet.ts";
 import { failingRun, report, runOf } from "../../../../support/sim-runs.ts";
 import { playLines } from "../../../../support/play-lines.ts";
-import type { PeerReply } from "../../../../../src/core/protocol/peer.ts";
 
 type Failures = Extract<AdminAnswer, { type: "run-failures" }>;
 
