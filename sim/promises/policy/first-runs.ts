@@ -2,7 +2,6 @@
  * Checks a machine whose first run fails (P3): its agent repeats it as the manual says, and then keeps to its interval.
  */
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
-import { thisBuild } from "../../world/build.ts";
 import type { AgentAct } from "../../world/context.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { Judge, Scene } from "../judge.ts";
@@ -39,7 +38,7 @@ export class FirstRuns implements Judge {
     const series = this.#seriesOf(agent);
     if (series === undefined) {
       const isFirst = agent.work?.last === null && agent.work.queue.length === 0;
-      if (hasFailed && isFirst && agent.build === thisBuild)
+      if (hasFailed && isFirst)
         this.#series.set(agent, { life: agent.life(), runs: 0, hasFailed, repeatByUs: Infinity, over: null });
       return;
     }

@@ -8,7 +8,6 @@ import { decodePolicy } from "../../../src/core/policy/codec.ts";
 import type { Policy } from "../../../src/core/policy/policy.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { Published } from "../../../src/core/protocol/policy.ts";
-import { thisBuild } from "../../world/build.ts";
 import { stateOf } from "../../world/machine.ts";
 import type { SentRequest } from "../../invariants/oracle.ts";
 import type { Judge, Scene } from "../judge.ts";
@@ -34,7 +33,7 @@ export class PastHalts implements Judge {
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
-    const { request, to } = sent;
+    const { request } = sent;
     if (request.type !== "config-publish" || request.stacks !== "checked" || request.dryRun) return;
     const served = this.#publications.servedBefore.get(sent);
     const halted = served && this.#rollouts.of(served);
@@ -70,7 +69,7 @@ export class PastHalts implements Judge {
   /** The machines of a halt that surely stands, if they cannot halt the next version. */
   #lostMachines({ to, sentUs }: SentRequest, halted: Rollout, { report, seenUs }: SeenHalt): readonly MachineHistory[] {
     const named = report.hostnames.flatMap((hostname) => this.#scene.machines.named(hostname) ?? []);
-    if (haltCauseOf(report) === "first-boot" && to.build === thisBuild) return named;
+    if (haltCauseOf(report) === "first-boot") return named;
     const { scenario, world } = this.#scene;
     const offlineUs = offlineCheckins * scenario.bolts.checkin;
     const isCalm = world.calm.clearForUs("servers") > offlineUs && !world.calm.had(/^agent-clone$/u);
@@ -88,7 +87,7 @@ export class PastHalts implements Judge {
     const [base] = halted.bases;
     if (next instanceof Malformed || next.plan === undefined || !base || halted.bases.size > 1) return;
     const halts = to.status()?.rollout?.halts ?? [];
-    if (to.build !== thisBuild || halts.length === 0 || halts.length >= listedMax) return;
+    if (halts.length === 0 || halts.length >= listedMax) return;
     // A bolt that has lost the base takes all of the halted version for its changes.
     const mayLackBase = this.#scene.world.calm.had(/^disk-rot$/u) || this.#scene.history.rewinds.length > 0;
     if (!this.#scene.judges("P2 a bolt that refuses a publish has its base", !mayLackBase)) return;
