@@ -25,8 +25,8 @@ export const causeSchema = z.object({
   count: z.int().min(1),
   /** The first seeds that failed for this cause. */
   seeds: z.array(z.int()),
-  /** Those seeds again, each with its topic and whether it was aimed. */
-  runs: z.array(z.object({ topic: z.string(), seed: z.int(), aimed: z.boolean() })),
+  /** Those seeds again, each with its topic and whether it was aimed. Stored shards may lack this. */
+  runs: z.array(z.object({ topic: z.string(), seed: z.int(), aimed: z.boolean() })).default([]),
 });
 export type Cause = z.infer<typeof causeSchema>;
 

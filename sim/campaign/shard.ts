@@ -35,10 +35,10 @@ export const shardSchema = z.object({
   /** The software versions that played them. */
   versions: z.array(z.string()),
   coverage: z.record(z.string(), count),
-  /** The number of seeds that reached each thing that reach.ts names. */
-  reached: z.record(z.string(), count).transform(reachedInTodaysWords),
+  /** The number of seeds that reached each thing that reach.ts names. Stored shards may lack this and the next. */
+  reached: z.record(z.string(), count).transform(reachedInTodaysWords).default({}),
   /** The sums that counts.ts names. */
-  counts: z.record(z.string(), count),
+  counts: z.record(z.string(), count).default({}),
   causes: z.array(causeSchema),
 });
 export type Shard = z.infer<typeof shardSchema>;

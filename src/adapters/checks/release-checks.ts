@@ -16,12 +16,12 @@ export function isTooOldToLink({ id }: BoltJson, { troubles }: Troubles): boolea
 }
 
 export function releaseFindings({ bolts, self }: StatusJson, inputs: Troubles): Finding[] {
-  const others = bolts.filter(({ id, marks }) => id !== self && !marks.includes("fenced"));
-  return others.flatMap((bolt): Finding[] => {
-    const { id, name, version } = bolt;
+  return bolts.flatMap((bolt): Finding[] => {
+    const { id, name, version, marks } = bolt;
     const about = { check: `release of ${name}`, bolt: id } as const;
     const release = version?.split("+")[0];
     const isRefused = isTooOldToLink(bolt, inputs);
+    if (id === self || (marks.includes("fenced") && !isRefused)) return [];
     const wasTooOld = isBefore(version, oldestLinked);
     if (isRefused || (wasTooOld && bolt.linkUp === false)) {
       const seen = wasTooOld ? `it was last seen with ${release}, which gets no link` : "it is refused a link";

@@ -33,6 +33,12 @@ test("RL-4 an old version in a profile hides no other cause, since that bolt may
   expect(problems({ ...down, version: "0.4.0" }, "connection refused")).toMatchObject([other, refused]);
 });
 
+test("RL-4 a bolt that was declared dead is called too old only when it is back and refused", () => {
+  const fenced: Seen = { linkUp: false, marks: ["link down", "fenced"], version: "0.4.0" };
+  expect(problems(fenced).map(({ check }) => check)).not.toContain(refused.check);
+  expect(problems(fenced, boltTooOld.message)).toContainEqual(expect.objectContaining(refused));
+});
+
 test("RL-4 a later release that refuses this one is not called too old", () => {
   const why = "BOLT_TOO_OLD: A bolt before 0.8.0 cannot work with one after 0.8.0.";
   expect(problems({ ...down, version: "0.9.0" }, why)).toMatchObject([{ check: "peer west-1" }]);
