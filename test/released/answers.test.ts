@@ -1,23 +1,27 @@
-/** What was released goes on working: its commands, answers and paths. No release has to be built for this. */
+/** What the last release took and answered goes on working: its commands, answers and paths. No release is built. */
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { lost } from "./keeps.ts";
-import { releases } from "./releases.ts";
-import { Workshop, type Answer } from "./spanner.ts";
+import { fileOf, lastRelease } from "./releases.ts";
+import { playStory, type Answer } from "./spanner.ts";
 import { story } from "./story.mjs";
 import { commandsOf } from "../support/command-tree.ts";
 import { programs, runProgram } from "../support/run-program.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 
-function read(commit: string, name: string): string {
-  return readFileSync(join(import.meta.dirname, commit, name), "utf8");
-}
+const read = (name: string): string => readFileSync(fileOf(lastRelease(), name), "utf8");
 
-test("RL-1 every command and option of a release is still taken", async () => {
-  const lines = releases.flatMap((commit) => read(commit, "commands.txt").trimEnd().split("\n"));
+/** What the last release had and today's programs lack on purpose. The changelog has each with its upgrade step. */
+const dropped = {
+  commands: ["vigocli spanner bolt remove --send-key"],
+  metrics: ["vigo_nodes_total"],
+};
+
+test("RL-1 every command and option of the last release is still taken", async () => {
+  const lines = read("commands.txt").trimEnd().split("\n");
   const taken = new Set<string>();
   for (const { command, path } of commandsOf()) {
     const names = [command.name(), ...command.aliases()].map((name) =>
@@ -38,18 +42,15 @@ test("RL-1 every command and option of a release is still taken", async () => {
       for (const [, option] of out.matchAll(/^ {2}(?:-\w, )?(--[\w-]+)/gmu)) taken.add(`${path} ${option}`);
     }
   }
-  expect(lines.filter((line) => !taken.has(line))).toEqual([]);
+  expect(lines.filter((line) => !taken.has(line))).toEqual(dropped.commands);
 });
 
-test("RL-2 RL-3 what a release stored opens whole, and every answer keeps what it gave", () => {
-  using workshop = new Workshop();
-  const now = workshop.play(programs);
-  const recorded = releases.filter((commit) => existsSync(join(import.meta.dirname, commit, "answers.json")));
-  for (const commit of recorded) expect(changedSince(commit, now), commit).toEqual([]);
+test("RL-2 RL-3 what 0.1-alpha stored opens whole, and every answer keeps what the last release gave", () => {
+  expect(changesIn(playStory(programs))).toEqual([]);
 });
 
-function changedSince(commit: string, now: readonly Answer[]): string[] {
-  const then = JSON.parse(read(commit, "answers.json")) as readonly Answer[];
+function changesIn(now: readonly Answer[]): string[] {
+  const then = JSON.parse(read("answers.json")) as readonly Answer[];
   expect(then).toHaveLength(story.length);
   return story.flatMap((step, at) => {
     const before = then[at] as Answer;
@@ -65,7 +66,8 @@ function changedSince(commit: string, now: readonly Answer[]): string[] {
 const garbage = /_gc_duration_seconds.*kind=|^vigo_build_info/u;
 
 function lostSeries({ series = [] }: Answer, now: Answer): string[] {
-  const promised = series.filter((one) => !garbage.test(one)).map(onThisNode);
+  const isDropped = (one: string): boolean => dropped.metrics.includes(one.replace(/\{.*/u, ""));
+  const promised = series.filter((one) => !garbage.test(one) && !isDropped(one)).map(onThisNode);
   return promised.filter((one) => now.series?.includes(one) !== true).map((one) => `${one} is missing`);
 }
 

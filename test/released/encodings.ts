@@ -1,6 +1,6 @@
 /**
  * Values of everything that is encoded by position (SK-1), with the name that a release gave each encoding. What the
- * release made of them is in `91571c5/encodings.json`, written by `record-encodings.ts`.
+ * release made of them is in `91571c5/encodings.json`, which never changes.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -173,7 +173,7 @@ const fallbacks: readonly Fallback[] = [
 ];
 
 /** Statements in these stand for those that their signer makes of them. */
-export interface EnrollmentValues extends Pick<SavedEnrollment, "isRemoved"> {
+interface EnrollmentValues extends Pick<SavedEnrollment, "isRemoved"> {
   readonly assignment: Assignment;
   readonly receipt: Receipt;
   readonly fallback: Fallback | null;

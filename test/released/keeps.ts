@@ -36,6 +36,8 @@ export function lost(then: Json, now: Json, place = ""): string[] {
   // Of the program that answers, where it is text; of a policy it is a number.
   const isBuild = key === "version" && typeof then === "string";
   if (isFree || isBuild) return now === undefined ? [`${place} is missing`] : [];
+  // Since 0.5.0, another of its stored addresses stands in for the unknown main address of a machine.
+  if (place.endsWith(".own.address") && then === "unknown") return [];
   // What a build reads only rises.
   if (place.endsWith(".sight.level") && Number(now) >= Number(then)) return [];
   if (isRecord(then) && isRecord(now)) {
@@ -52,8 +54,6 @@ export function lost(then: Json, now: Json, place = ""): string[] {
     return then.flatMap((item, at) => lost(item, now[at], `${place}[${at}]`));
   }
   const isKept = typeof then === "string" && then.startsWith("~") ? kindOf(now) === then : same(then, now);
-  // The line for a new machine ended with 0 when its download failed; all else of it stays.
-  if (key === "install" && String(now).replace("(grep '^' || echo exit 1) | ", "") === then) return [];
   const areMachines = [then, now].every((text) => typeof text === "string" && machineText.test(text));
   return isKept || areMachines ? [] : [`${place} was ${JSON.stringify(then)} and is ${JSON.stringify(now)}`];
 }

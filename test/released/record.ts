@@ -1,33 +1,53 @@
 /**
- * Writes down what a release takes and answers, as the tests beside this file hold today's programs to it:
- * `npx tsx test/released/record.ts COMMIT`, as root, for a new release and when the story gets new steps. Plays it
- * several times, since what differs between two runs is no promise. Answers depend on time, so they need a quiet
- * machine; `--no-answers` after the commit leaves them for later.
+ * Writes down what the tests beside this file hold today's programs to: `npx tsx test/released/record.ts COMMIT`, as
+ * root, on a quiet machine. For any release that is its frozen store, which is made once, and what the release answers
+ * about it. For the last release it is also its commands and its answers to the story, in place of those of the release
+ * before. Everything is asked several times, since what differs between two runs is no promise.
  */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type * as tree from "../support/command-tree.ts";
+import { freeze } from "./freeze.ts";
 import { common } from "./keeps.ts";
-import { checkoutOf, git, programsOf } from "./releases.ts";
-import { released, Workshop } from "./spanner.ts";
+import { checkoutOf, fileOf, git, lastRelease, programsOf, releases } from "./releases.ts";
+import { Site } from "./site.ts";
+import { playStory } from "./spanner.ts";
+import { answersTo, questionsFor, type StoredAnswers } from "./stored-answers.ts";
 
 const runs = 3;
 
 await record(git("rev-parse", "--verify", `${process.argv[2] ?? "HEAD"}^{commit}`).slice(0, 7));
 
 async function record(commit: string): Promise<void> {
-  const folder = join(import.meta.dirname, commit);
-  const commands = folder === released ? null : await commandLines(commit);
-  mkdirSync(folder, { recursive: true });
-  if (commands !== null) writeFileSync(join(folder, "commands.txt"), `${commands.join("\n")}\n`);
-  if (process.argv.includes("--no-answers")) return;
-  using workshop = new Workshop();
-  const programs = folder === released ? workshop.releasedPrograms() : programsOf(commit);
-  let answers: unknown = workshop.play(programs);
-  for (let run = 1; run < runs; run++) answers = common(answers, workshop.play(programs));
-  const lines = (answers as readonly unknown[]).map((answer) => JSON.stringify(answer));
-  writeFileSync(join(folder, "answers.json"), `[\n${lines.join(",\n")}\n]\n`);
+  const write = (name: string, text: string): void => writeFileSync(fileOf(commit, name), `${text}\n`);
+  if (!existsSync(fileOf(commit, "store.tar.gz"))) await freeze(commit);
+  const stored = Object.entries(await inEveryRun(() => storedAnswers(commit)));
+  write(
+    "stored.json",
+    `{\n${stored.map((entry) => entry.map((one) => JSON.stringify(one)).join(": ")).join(",\n")}\n}`,
+  );
+  if (commit !== lastRelease(commit)) return;
+  const commands = await commandLines(commit);
+  const answers = await inEveryRun(() => playStory(programsOf(commit)));
+  for (const release of releases) {
+    for (const name of ["commands.txt", "answers.json"]) rmSync(fileOf(release, name), { force: true });
+  }
+  write("commands.txt", commands.join("\n"));
+  write("answers.json", `[\n${answers.map((answer) => JSON.stringify(answer)).join(",\n")}\n]`);
+}
+
+async function inEveryRun<Answers>(ask: () => Answers | Promise<Answers>): Promise<Answers> {
+  let answers = await ask();
+  for (let run = 1; run < runs; run++) answers = common(answers, await ask()) as Awaited<Answers>;
+  return answers;
+}
+
+async function storedAnswers(commit: string): Promise<StoredAnswers> {
+  await using site = new Site(programsOf(commit), commit);
+  await site.start();
+  await site.settled();
+  return await answersTo(site, await questionsFor(site));
 }
 
 async function commandLines(commit: string): Promise<string[]> {

@@ -1,25 +1,40 @@
 /**
- * The releases: a folder beside this file for each, named after its commit. All but the first are built from the
- * history when a test first needs them, so the repository holds no more programs.
+ * The releases: a folder beside this file for each, named after its commit, and their programs. Those of 0.1-alpha are
+ * in an archive. All others are built from the history when a test first needs them.
  */
 import { execFileSync } from "node:child_process";
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Programs } from "./spanner.ts";
 
 const root = join(import.meta.dirname, "..", "..");
+
+/** The file of each program. */
+export type Programs = Readonly<Record<"vigosrv" | "vigocli" | "vigo" | "vigolicense", string>>;
+
+/** 0.1-alpha. */
+export const firstRelease = "91571c5";
 
 export const releases: readonly string[] = readdirSync(import.meta.dirname).filter((name) =>
   /^[0-9a-f]{7}$/u.test(name),
 );
+
+/** The path of something that is kept of a release. */
+export function fileOf(commit: string, name: string): string {
+  return join(import.meta.dirname, commit, name);
+}
+
+export function unpack(commit: string, archive: string, folder: string): void {
+  execFileSync("tar", ["-xzf", fileOf(commit, archive), "-C", folder]);
+}
 
 /** Throws in a clone without the history. */
 export function git(...words: readonly string[]): string {
   return execFileSync("git", words, { cwd: root, encoding: "utf8", stdio: "pipe" });
 }
 
-export function lastRelease(): string {
-  return git("rev-list", "--topo-order", "-1", ...releases, "--").slice(0, 7);
+/** The newest among the releases and these commits. */
+export function lastRelease(...others: readonly string[]): string {
+  return git("rev-list", "--topo-order", "-1", ...releases, ...others, "--").slice(0, 7);
 }
 
 /** Test files run side by side, so one builds a release while the others wait for its lock. */

@@ -4,10 +4,7 @@ import { circleFindings, deadFindings } from "./graph.ts";
 import { loadProject, loadTestConfig } from "./source.ts";
 
 /** Files that nothing here imports or starts, with the reason why they stay. */
-const allowed = new Map([
-  ["test/released/record.ts", "writes down what a release answers; run by hand"],
-  ["test/released/record-encodings.ts", "writes down the bytes that a release makes; run by hand"],
-]);
+const allowed = new Map([["test/released/record.ts", "writes down what a release stores and answers; run by hand"]]);
 
 const file = (path: string, ...imports: string[]): { path: string; text: string } => ({
   path,
