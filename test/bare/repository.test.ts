@@ -22,9 +22,9 @@ test("lintian finds no error that the packages do not give a reason for", () => 
 });
 
 describe.each(["bookworm", "trixie"] as const)("%s", (suite) => {
-  test("PK-10 apt upgrades the packages of ab8d57b0, and then to the next release", async () => {
+  test("PK-10 apt upgrades the packages of 0.1.0, and then to the next release", async () => {
     const site = new Site(["east"]);
-    site.share("earlier", earlierRelease());
+    site.share("earlier", earlierRelease("ab8d57b"));
     const sh = await site.boot("east", suite);
     sh("apt-get install -y /mnt/earlier/*.deb");
     sh(bootstrapLine(sh, "east.example.com"));

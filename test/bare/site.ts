@@ -37,12 +37,12 @@ export function requireReleases(): Promise<void> {
   })());
 }
 
-/** The folder of the packages of the release ab8d57b0, which its own programs build once. */
-export function earlierRelease(): string {
-  const out = join(downloads, "ab8d57b0");
+/** The folder of the packages of an earlier release, which its own programs build once. */
+export function earlierRelease(commit: string): string {
+  const out = join(downloads, commit);
   if (existsSync(out)) return out;
   const options = ["--quick", "--processors", ownProcessor, "--parts", "deb", "--cache", downloads, "--out", out];
-  runTool([process.execPath, ".build/src/packaging/main.js", ...options], checkoutOf("ab8d57b"));
+  runTool([process.execPath, ".build/src/packaging/main.js", ...options], checkoutOf(commit));
   return out;
 }
 

@@ -15,12 +15,10 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { loadBinding } from "../../src/adapters/sqlite/binding.ts";
-import { expectAnswer, foundTrial, type TrialServer } from "../../src/programs/trial/trial.ts";
+import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
 import { identityPath, openIdentity } from "../../src/adapters/crypto/identity.ts";
 import { openMasterKey } from "../../src/adapters/os/secrets.ts";
-import { writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
-import { Workshop } from "../released/spanner.ts";
 import { MemoryAgent } from "../support/memory-agent.ts";
 import { tokenOf } from "../support/trial-agent.ts";
 import { order, Pair, rounds, setPeers, statusOf, until } from "../support/pair.ts";
@@ -246,32 +244,6 @@ test.skipIf(!canMount)(
     await pair.fleet.start("one");
     await expectEqualCopy(pair);
     await expect.poll(() => primary.log().slice(logged)).toContain("being seeded");
-  },
-);
-
-test(
-  "SB-12 a standby of an older release means COPY_NEWER, and nothing is lost after its upgrade",
-  rounds,
-  async () => {
-    using workshop = new Workshop();
-    const pair = await Pair.prepare({ mode: "spanner", sync: "one" });
-    const { primary, standby } = pair;
-    const config = readFileSync(standby.configFile, "utf8");
-    writeFileSync(standby.configFile, config.replace(/^peers:.*\n/mu, ""));
-    standby.start([], workshop.releasedPrograms().vigosrv);
-    await Promise.all([pair.fleet.start("one"), standby.ready()]);
-    await foundTrial(pair.fleet.servers);
-    writeTrialStacks(primary.dataDir);
-    await order(primary, "config publish --yes --leave-behind");
-    await pair.enroll(2);
-    await problemAt(primary, "COPY_NEWER");
-    await moreRuns(pair);
-    await pair.kill(standby);
-    writeFileSync(standby.configFile, config);
-    await pair.fleet.start("two");
-    await expectEqualCopy(pair);
-    await pair.kill(primary);
-    await until("the copy has every run", async () => (await pair.missingRuns(standby)).length === 0);
   },
 );
 

@@ -1,12 +1,11 @@
-/** The audit log of real servers: beside one of the first release, after a theft, and after the loss of a primary. */
+/** The audit log of real servers: in daily work, after a theft, and after the loss of a primary. */
 import { createHash } from "node:crypto";
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { loadBinding } from "../../src/adapters/sqlite/binding.ts";
 import type { EntryJson } from "../../src/programs/admin-api/verbs/journal.ts";
-import { expectAnswer, foundTrial, type TrialServer } from "../../src/programs/trial/trial.ts";
-import { Workshop } from "../released/spanner.ts";
+import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
 import { order, Pair, reloadPeers, setPeers, statusOf, until } from "../support/pair.ts";
 import { cli, vigocli } from "../support/run-program.ts";
@@ -23,7 +22,7 @@ async function actAsAlice(server: TrialServer): Promise<string> {
   const ask = askerOf(server.apiPort);
   const bearer = { authorization: `Bearer ${token}` };
   await ask("POST", "/api/v1/spanner/bolts/west/drain", bearer, {});
-  await ask("POST", "/api/v1/spanner/bolts/old/push", bearer, {});
+  await ask("POST", "/api/v1/spanner/bolts/west/push", bearer, {});
   await ask("POST", "/api/v1/spanner/bolts/west/activate", bearer, { dryRun: true });
   await ask("POST", "/api/v1/spanner/bolts/west/remove", bearer, {});
   await ask("POST", "/api/v1/spanner/rebalance", bearer, { [token]: 1 });
@@ -39,21 +38,16 @@ async function actAsAlice(server: TrialServer): Promise<string> {
   return token;
 }
 
-test("JO-3 JO-4 JO-9 every order leaves a trace beside an older bolt, and a deleted entry is found", async () => {
-  using workshop = new Workshop();
-  const fleet = await TrialFleet.prepare({ names: ["east", "west", "old"], multicast: "off" });
+test("JO-3 JO-4 JO-9 every order leaves a trace, and a deleted entry is found", async () => {
+  const fleet = await TrialFleet.founded({ names: ["east", "west"], multicast: "off" });
   onTestFinished(() => fleet.end());
   const east = fleet.server("east");
   const west = fleet.server("west");
-  const old = fleet.server("old");
-  old.start([], workshop.releasedPrograms().vigosrv);
-  await Promise.all([fleet.start("east", "west"), old.ready()]);
-  await foundTrial(fleet.servers);
   const verified = async (at: TrialServer): Promise<string> => (await cli(at, ["audit", "verify"])).out;
   for (const at of [east, west])
-    await expect.poll(() => verified(at), longWait).toMatch(/east +intact.*\nold +none.*\nwest +intact.*east to/u);
+    await expect.poll(() => verified(at), longWait).toMatch(/east +intact.*\nwest +intact.*east to/u);
   const token = await actAsAlice(east);
-  expectAnswer(await old.ask("activate", { bolt: "west" }), "drain");
+  expectAnswer(await west.ask("activate", { bolt: "west" }), "drain");
   const settings = readFileSync(east.configFile);
   for (const [text, result] of [
     ["", "done"],
@@ -65,9 +59,8 @@ test("JO-3 JO-4 JO-9 every order leaves a trace beside an older bolt, and a dele
       .poll(async () => (await cli(west, ["audit", "log", "--verb", "reload", "-o", "json"])).out, longWait)
       .toContain(result);
   }
-  const { code, out, err } = await cli(west, ["audit", "export", "--kind", "order"]);
+  const { code, out } = await cli(west, ["audit", "export", "--kind", "order"]);
   expect(code).toBe(0);
-  expect(err).toEqual(expect.stringContaining(": old."));
   expect(out.includes(token)).toBe(false);
   expect(out.includes("vigo1-")).toBe(false);
   const entries = out
@@ -79,8 +72,13 @@ test("JO-3 JO-4 JO-9 every order leaves a trace beside an older bolt, and a dele
     entries
       .filter(({ boltName }) => boltName === bolt)
       .map((one) => `${one.actor?.name ?? one.viaName ?? "?"} ${one.verb} ${one.result}`);
-  expect(toldBy("west")).toEqual(["admin join done", "alice drain done", "old activate done"]);
-  expect(toldBy("east").slice(3)).toEqual([
+  expect(toldBy("west")).toEqual([
+    "admin join done",
+    "alice drain done",
+    "alice bolt-push done",
+    "admin activate done",
+  ]);
+  expect(toldBy("east").slice(2)).toEqual([
     "admin auth-token-create done",
     "alice drain done",
     "alice bolt-push done",

@@ -1,5 +1,9 @@
-/** The policies that releases shipped and showed in their manuals, as their own code reads them and as today's does. */
-import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+/**
+ * The policies that releases shipped and showed in their manuals give the same bytes today as in the last release, which
+ * was held to the one before it in the same way.
+ */
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -9,19 +13,27 @@ import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import { decodePolicy, policyLevel } from "../../src/core/policy/codec.ts";
 import { LivePolicy } from "../../src/core/policy/live.ts";
 import { tempFolder } from "../support/temp-folder.ts";
-import { checkoutOf, lastRelease } from "./releases.ts";
+import { checkoutOf, git, lastRelease } from "./releases.ts";
 
-const today = { readStacksFolder, decodePolicy, policyLevel, LivePolicy };
+const today = { readStacksFolder, policyLevel, LivePolicy };
 
-function releaseOf(commit: string, reader: string): { commit: string; checkout: string; released: typeof today } {
-  const checkout = checkoutOf(commit);
-  const load = (path: string): object => createRequire(import.meta.url)(join(checkout, ".build/src", path)) as object;
-  const released = { ...load(reader), ...load("core/policy/codec.js"), ...load("core/policy/live.js") } as typeof today;
-  return { commit, checkout, released };
+const built = join(checkoutOf(lastRelease()), ".build/src");
+const load = (path: string): object => createRequire(import.meta.url)(join(built, path)) as object;
+const released = {
+  ...load("adapters/compiler/folder.js"),
+  ...load("core/policy/codec.js"),
+  ...load("core/policy/live.js"),
+} as typeof today;
+
+/** 0.2.0 is the last release whose crates are all of edition 1. */
+const commits = ["b6c7d85", lastRelease()];
+
+function sourcesOf(commit: string): string {
+  const cwd = tempFolder();
+  git("archive", "--output", join(cwd, "all.tar"), commit, "docs/examples", "scenarios/stacks");
+  execFileSync("tar", ["-xf", "all.tar"], { cwd });
+  return cwd;
 }
-
-const withoutBudgets = releaseOf("b6c7d85", "adapters/config/stacks-folder.js");
-const releases = [withoutBudgets, releaseOf(lastRelease(), "adapters/compiler/folder.js")];
 
 const hostnames = ["web1", "db1", "build1"].map((name) => `${name}.example.com` as Hostname);
 const adminKey = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB admin";
@@ -34,9 +46,9 @@ function readBy(build: typeof today, folder: string): object {
   return { digest: sha256Hex(read.bytes), level: build.policyLevel(read.policy), catalogs };
 }
 
-test.each(releases)("SK-2 the policies of $commit keep their bytes, levels and catalogs", ({ checkout, released }) => {
-  const examples = tempFolder();
-  cpSync(join(checkout, "docs/examples"), examples, { recursive: true });
+test.each(commits)("SK-2 the policies of %s keep their bytes, levels and catalogs", (commit) => {
+  const checkout = sourcesOf(commit);
+  const examples = join(checkout, "docs/examples");
   const envoys = join(examples, "envoys.vgo");
   writeFileSync(envoys, readFileSync(envoys, "utf8").replace(/# admin_key: .*/u, `admin_key: ${adminKey}`));
   writeFileSync(join(examples, "rollout.vgo"), "waves: [{canaries: 1}, rest]\ntolerate: 0\n");
@@ -49,8 +61,8 @@ test.each(releases)("SK-2 the policies of $commit keep their bytes, levels and c
   }
 });
 
-test.each(releases)("SK-2 so does each resource in the reference of $commit", ({ checkout, released }) => {
-  const page = readFileSync(join(checkout, "docs/reference/resources.md"), "utf8");
+test.each(commits)("SK-2 so does each resource in the reference of %s", (commit) => {
+  const page = git("show", `${commit}:docs/reference/resources.md`);
   const blocks = page.match(/(?<=^```yaml\n).*?(?=^```)/gmsu) ?? [];
   expect(blocks.length).toBeGreaterThan(15);
   const folder = tempFolder();
@@ -68,16 +80,15 @@ test.each(releases)("SK-2 so does each resource in the reference of $commit", ({
   }
 });
 
-test("a plan without tolerate has budgets only if 0.2.0 has neither written nor read it", () => {
-  const { released } = withoutBudgets;
+test("RL-3 a plan without tolerate that 0.2.0 stored stays strict, and a new one has budgets", () => {
+  const stored = Buffer.from(
+    "000123287468697320706f6c696379206e656564732061206e65776572207669676f73727629000002056c6576656c013504626f64795701012a000000020a656e766f79732e76676f0f2d207b6d617463683a20222a227d0a0b726f6c6c6f75742e76676f1d77617665733a205b7b63616e61726965733a20317d2c20726573745d0a0200010003000000000000",
+    "hex",
+  );
+  expect(decodePolicy(stored)).toHaveProperty("plan.tolerate", { unit: "machines", amount: 0 });
   const folder = tempFolder();
   writeFileSync(join(folder, "envoys.vgo"), '- {match: "*"}\n');
   writeFileSync(join(folder, "rollout.vgo"), "waves: [{canaries: 1}, rest]\n");
-  const passed = (writer: typeof today, reader: typeof today): unknown => {
-    const read = writer.readStacksFolder(folder);
-    return read.ok && reader.decodePolicy(read.bytes);
-  };
-  expect(passed(today, today)).toHaveProperty("plan.tolerate.hasBudgets", true);
-  expect(passed(today, released)).toHaveProperty("plan.tolerate", { unit: "basisPoints", amount: 0 });
-  expect(passed(released, today)).toHaveProperty("plan.tolerate", { unit: "machines", amount: 0 });
+  const read = readStacksFolder(folder);
+  expect(read.ok && decodePolicy(read.bytes)).toHaveProperty("plan.tolerate.hasBudgets", true);
 });

@@ -1,9 +1,54 @@
-/** The scenarios of the last release, in today's simulator. */
-import { test } from "vitest";
+/** The scenarios of the last release in today's simulator, apart from those that ship today, which other tests play. */
+import { execFileSync } from "node:child_process";
+import { readdirSync, readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { shippedFolder } from "../../sim/host/files.ts";
+import { loadScenario } from "../../sim/scenario/load.ts";
+import { runProgram } from "../support/run-program.ts";
+import { tempFolder } from "../support/temp-folder.ts";
 import { longTest } from "../support/timeouts.ts";
-import { lastRelease } from "./releases.ts";
-import { expectScenariosPass } from "./scenarios.ts";
+import { git, lastRelease } from "./releases.ts";
+
+/** These run releases before the last one, or expect what a bolt did only for their sake. */
+const leftOut = [
+  "releases/",
+  "found/membership/a-bolt-with-an-old-number-takes-the-rest.yaml",
+  "roster/hidden-admission-after-a-restart.yaml",
+  "roster/new-key-cuts-off-a-leave.yaml",
+  "policy/rivals-until-the-next-publish.yaml",
+  "standby/promoted-while-behind.yaml",
+];
 
 test("RL-7 the scenarios of the last release still pass", longTest, async () => {
-  await expectScenariosPass([lastRelease()]);
+  const cwd = tempFolder();
+  git("archive", "--output", join(cwd, "all.tar"), lastRelease(), "scenarios");
+  execFileSync("tar", ["-xf", "all.tar"], { cwd });
+  const files = new Map(scenariosIn(join(cwd, "scenarios")));
+  expect(files.size).toBeGreaterThan(0);
+  for (const [content] of scenariosIn(shippedFolder())) files.delete(content);
+  if (files.size === 0) return;
+  // One process plays them all, since it takes longer to warm up than to play one.
+  const { code, out, err } = await runProgram("vigosim", ["run", ...files.values()], "", longTest);
+  expect(code, out + err).toBe(0);
+  expect(out.match(/^pass /gmu)).toHaveLength(files.size);
 });
+
+/** The content of a scenario is what loads of it, in any spelling, and the policies in stacks/ if it may use one. */
+function scenariosIn(folder: string): (readonly [content: string, path: string])[] {
+  const names = readdirSync(folder, { recursive: true, encoding: "utf8" })
+    .filter((name) => statSync(join(folder, name)).isFile())
+    .sort();
+  const read = (name: string): string => readFileSync(join(folder, name), "utf8");
+  const policies = names.filter((name) => !name.endsWith(".yaml")).map((name) => name + read(name));
+  return names
+    .filter((name) => name.endsWith(".yaml") && !leftOut.some((start) => name.startsWith(start)))
+    .map((name) => {
+      const path = join(folder, name);
+      const loaded = loadScenario(read(name), path);
+      if (!loaded.ok) throw new Error(`${name} does not load: ${JSON.stringify(loaded.problems)}`);
+      const played = JSON.stringify({ ...loaded.scenario, about: null, catches: null, rules: null });
+      const mayUseStacks = name.startsWith("stacks/") || played.includes("stacks/");
+      return [mayUseStacks ? played + policies.join("") : played, path];
+    });
+}

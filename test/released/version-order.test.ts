@@ -12,9 +12,9 @@ import type { Row, SignedRow } from "../../src/core/roster/row.ts";
 import { RosterScript } from "../support/roster-builder.ts";
 import { sampled } from "../support/sampling.ts";
 import { keyOf } from "../support/toy-signatures.ts";
-import { checkoutOf } from "./releases.ts";
+import { checkoutOf, lastRelease } from "./releases.ts";
 
-const core = join(checkoutOf("944a26f"), ".build/src/core");
+const core = join(checkoutOf(lastRelease()), ".build/src/core");
 const load = (path: string): object => createRequire(import.meta.url)(join(core, path)) as object;
 const today = { Roster, rivalsOf };
 const released = { ...load("roster/roster.js"), ...load("rooms/policy/rivals.js") } as typeof today;
@@ -90,7 +90,7 @@ function derivedBy(build: typeof today, rows: readonly SignedRow[], liveAt: numb
   return { views, order: policies.map(({ row }) => row), ranks, rivals: rivals.map(({ row }) => row) };
 }
 
-test("RL-4 PO-101 PO-102 versions have the order and the rivals that they have in 0.3.0", () => {
+test("RL-3 RL-4 PO-101 PO-102 versions have the order and the rivals that they have in the last release", () => {
   const seen = { reordered: 0, rivals: 0, undone: 0 };
   fc.assert(
     fc.property(fc.array(deed, { maxLength: 40, size: "max" }), fc.nat(30), (deeds, liveAt) => {
