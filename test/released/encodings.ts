@@ -173,7 +173,7 @@ const fallbacks: readonly Fallback[] = [
 ];
 
 /** Statements in these stand for those that their signer makes of them. */
-interface EnrollmentValues extends Pick<SavedEnrollment, "isRemoved"> {
+export interface EnrollmentValues extends Pick<SavedEnrollment, "isRemoved"> {
   readonly assignment: Assignment;
   readonly receipt: Receipt;
   readonly fallback: Fallback | null;

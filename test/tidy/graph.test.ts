@@ -4,7 +4,10 @@ import { circleFindings, deadFindings } from "./graph.ts";
 import { loadProject, loadTestConfig } from "./source.ts";
 
 /** Files that nothing here imports or starts, with the reason why they stay. */
-const allowed = new Map([["test/released/record.ts", "writes down what a release stores and answers; run by hand"]]);
+const allowed = new Map([
+  ["test/released/record.ts", "writes down what a release stores and answers; run by hand"],
+  ["test/released/freeze.ts", "makes the store of a release for record.ts"],
+]);
 
 const file = (path: string, ...imports: string[]): { path: string; text: string } => ({
   path,
