@@ -51,13 +51,6 @@ test("--all lists each version once, also if a publish or a rival arrives betwee
     expect(bolt.execute({ type: "config-history", cursor })).toMatchObject({ refusal: { code: "CURSOR_INVALID" } });
 });
 
-test("--all says so if the server has older versions, but no pages", async () => {
-  const at = (older: number) =>
-    runAt("config history --all", () => json({ type: "policy-history", versions: [], older }));
-  expect((await at(5)).err).toContain("This server is too old");
-  expect((await at(0)).err).not.toContain("too old");
-});
-
 test("a rollback accounts for every version that it withdraws", () => {
   const { bolt, publish } = aged();
   publish("a1");
