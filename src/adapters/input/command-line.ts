@@ -4,7 +4,7 @@
  */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import type { Argument, Command, Option } from "commander";
+import { InvalidArgumentError, type Argument, type Command, type Option } from "commander";
 import { unquoted } from "../../core/kernel/pasted-text.ts";
 import { quoted, sanitizeForTerminal } from "../../core/kernel/text.ts";
 import { lintAddress } from "./address.ts";
@@ -61,6 +61,25 @@ function takeChoicesInAnyCase(command: Command): void {
     taker.argParser((text: string, before: unknown) => parseArg(choiceOf(text), before));
   }
   command.commands.forEach(takeChoicesInAnyCase);
+}
+
+/**
+ * Refuses an option of this command or one below it that is given twice, unless its values add up. Otherwise the second would replace
+ * the first without a word, and a freeze of two patterns would freeze one.
+ */
+export function refuseReplacedValues(command: Command): void {
+  for (const option of command.options) {
+    if (option.isBoolean() || option.negate || option.variadic) continue;
+    const parse = option.parseArg ?? ((text: string): unknown => text);
+    option.argParser((text: string, before: unknown) => {
+      const value = parse(text, before);
+      const isSecond = command.getOptionValueSource(option.attributeName()) === "cli" && value !== before;
+      if (isSecond && !Array.isArray(value) && value === parse(text, undefined))
+        throw new InvalidArgumentError("This option can be given only once.");
+      return value;
+    });
+  }
+  command.commands.forEach(refuseReplacedValues);
 }
 
 /** Collects the values of an option that may be repeated. */

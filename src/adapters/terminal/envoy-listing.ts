@@ -66,12 +66,12 @@ export function envoyColumns(
   return rowColumns.flatMap((column) => (column === remarkColumn ? [seen, remark] : [column]));
 }
 
-/** The columns NODENAME and ADDRESS, if any of the rows has them. */
+/** The columns NODENAME and ADDRESS, if any of the rows has them. For `"any"` rows they are always there. */
 export function ownNameColumns<Row>(
-  rows: readonly Row[],
+  rows: readonly Row[] | "any",
   ownOf: (row: Row) => (Partial<OwnNames> & { readonly addresses?: readonly string[] }) | undefined,
 ): readonly Column<Row>[] {
-  if (rows.every((row) => ownOf(row)?.nodename === undefined)) return [];
+  if (rows !== "any" && rows.every((row) => ownOf(row)?.nodename === undefined)) return [];
   return (["nodename", "address"] as const).map((name) => ({
     name: name.toUpperCase(),
     of: (row) => {

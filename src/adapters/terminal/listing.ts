@@ -54,21 +54,29 @@ export interface Selection {
 
 /** The listing filtered and sorted; `BAD_USAGE` for an unknown field. */
 export function select<Row>(listing: Listing<Row>, { sortBy, filters }: Selection): Outcome<Listing<Row>> {
-  let rows = listing.rows;
-  for (const filter of filters) {
-    const at = filter.indexOf("=");
-    if (at < 1) return usage("A filter is written field=value.", filter, "--filter name=east-1");
-    const column = columnOf(listing, filter.slice(0, at));
-    if (!column.ok) return column;
-    const wanted = filter.slice(at + 1).toLowerCase();
-    rows = rows.filter((row) => matches(column.value.of(row), wanted));
-  }
+  const passes = rowFilter(listing.columns, filters);
+  if (!passes.ok) return passes;
+  const rows = listing.rows.filter(passes.value);
   if (sortBy === undefined || listing.isSorted === true) return done({ ...listing, rows });
   const isFalling = sortBy.startsWith("-");
-  const column = columnOf(listing, isFalling ? sortBy.slice(1) : sortBy);
+  const column = columnOf(listing.columns, isFalling ? sortBy.slice(1) : sortBy);
   if (!column.ok) return column;
   const sorted = rows.toSorted((a, b) => compareBy(column.value, a, b));
   return done({ ...listing, rows: isFalling ? sorted.reverse() : sorted });
+}
+
+/** The test of a row against all these filters; `BAD_USAGE` for an unknown field. */
+export function rowFilter<Row>(columns: readonly Column<Row>[], filters: readonly string[]): Outcome<(row: Row) => boolean> {
+  const tests: ((row: Row) => boolean)[] = [];
+  for (const filter of filters) {
+    const at = filter.indexOf("=");
+    if (at < 1) return usage("A filter is written field=value.", filter, "--filter name=east-1");
+    const column = columnOf(columns, filter.slice(0, at));
+    if (!column.ok) return column;
+    const wanted = filter.slice(at + 1).toLowerCase();
+    tests.push((row) => matches(column.value.of(row), wanted));
+  }
+  return done((row) => tests.every((test) => test(row)));
 }
 
 /** Whether the cell is the wanted text, or lists it: `stale, link down` matches `stale`. A person needs no id. */
@@ -86,7 +94,7 @@ function compareBy<Row>({ of, sortKey }: Column<Row>, a: Row, b: Row): number {
   return left - right;
 }
 
-function columnOf<Row>({ columns }: Listing<Row>, field: string): Outcome<Column<Row>> {
+function columnOf<Row>(columns: readonly Column<Row>[], field: string): Outcome<Column<Row>> {
   const plain = (name: string): string => name.toLowerCase().replace(/[ _]/gu, "-");
   const isNamed = (name: string | undefined): boolean => name !== undefined && plain(name) === plain(field);
   const found = columns.find(({ name }) => isNamed(name));

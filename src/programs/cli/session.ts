@@ -134,7 +134,7 @@ export class Session {
       nowMs: this.host.nowMs(),
     });
     this.#put(text, changeKey ?? textWithoutAges(json(rows)));
-    const whenEmpty = listing.rows.length === 0 ? listing.whenEmpty : "Nothing matches --filter.";
+    const whenEmpty = filter.length === 0 ? listing.whenEmpty : "Nothing matches --filter.";
     if (this.isTable && headers && rows.length === 0 && whenEmpty !== undefined) this.note(whenEmpty);
   }
 

@@ -27,6 +27,7 @@ import {
   type EnvoyQuery,
   type EnvoySort,
 } from "../../protocol/envoys.ts";
+import { comparePositions, positionOf, sortValueOf } from "../../protocol/envoy-order.ts";
 import { fleetLimits } from "../../protocol/fleet.ts";
 import { invariant } from "../../kernel/assert.ts";
 
@@ -57,33 +58,6 @@ export interface RowMatcher {
   readonly states: PolicyStates;
   /** A cheap test, at a cost of 1 per row, that no row of the chunk can match. False means that some may. */
   readonly excludes: (chunk: Chunk) => boolean;
-}
-
-/** The number that rows are sorted by before their hostnames. */
-export function sortValueOf(row: FleetRow, sort: EnvoySort): number {
-  switch (sort) {
-    case "hostname":
-      return 0;
-    case "status":
-      return statuses.indexOf(row.status);
-    case "drift":
-      return drifts.indexOf(row.drift);
-    case "reachability":
-      return reachabilities.indexOf(row.reachability);
-    case "policy":
-      return row.policyVersion;
-    case "last-run":
-      return row.lastRunMs;
-  }
-}
-
-export function positionOf(row: FleetRow, sort: EnvoySort): EnvoyPosition {
-  return { value: sortValueOf(row, sort), hostname: row.hostname, envoy: row.envoy };
-}
-
-export function comparePositions(a: EnvoyPosition, b: EnvoyPosition, descending: boolean): number {
-  const order = a.value - b.value || compareText(a.hostname, b.hostname) || compareText(a.envoy, b.envoy);
-  return descending ? -order : order;
 }
 
 /** Whether the envoy is served by another bolt than its hostname routes to, although no operator put it there. */

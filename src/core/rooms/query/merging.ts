@@ -8,7 +8,7 @@ import { countLeading } from "../../kernel/collections.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import { cover } from "../../kernel/coverage.ts";
 import type { EnvoyPage, EnvoyPosition, EnvoySort } from "../../protocol/envoys.ts";
-import { comparePositions, positionOf } from "./envoy-scan.ts";
+import { comparePositions, positionOf } from "../../protocol/envoy-order.ts";
 
 export interface Merged {
   readonly rows: readonly SourcedRow[];

@@ -15,7 +15,7 @@ import { chunkRowsMax, type FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { required } from "../../kernel/assert.ts";
 import { countLeading, sorted } from "../../kernel/collections.ts";
 import type { EnvoyFilter, EnvoyQuery, EnvoySort } from "../../protocol/envoys.ts";
-import { comparePositions, positionOf, sortValueOf } from "./envoy-scan.ts";
+import { comparePositions, positionOf, sortValueOf } from "../../protocol/envoy-order.ts";
 import { stateOf, withoutStates, type Grouping, type GroupOf } from "./row-tally.ts";
 import type { EnvoyRequest, OffsetStep } from "./state.ts";
 

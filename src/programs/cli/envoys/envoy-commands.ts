@@ -2,7 +2,7 @@
  * The group `envoys` with `list`, `show` and `expected`, which cover all bolts; and `spanner bolt envoys` for one bolt.
  */
 import { Option, type Command } from "commander";
-import type { SourceJson } from "../../../adapters/status/envoy-json.ts";
+import type { EnvoyJson } from "../../../adapters/status/envoy-json.ts";
 import { isCopyUnread } from "../../../adapters/status/pair-text.ts";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import {
@@ -17,13 +17,14 @@ import { wallText } from "../../../core/kernel/time.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { envoyWords } from "../../admin-api/words.ts";
 import { attachList, attachShow, missingIn, unanswered, withExample, wideOnly } from "../actions.ts";
+import { comparePositions, sortValueOf } from "../../../core/protocol/envoy-order.ts";
+import { envoyPageMax, type EnvoySort } from "../../../core/protocol/envoys.ts";
+import { limitOf, noteMoreRows, readPages, type PagedList, type Pages } from "../pages.ts";
 import { addCount } from "./envoy-count.ts";
 import {
   filterOf,
   filterOptions,
   isFiltered,
-  once,
-  pagesMax,
   searchFilters,
   type FilterOptions,
 } from "./envoy-filter.ts";
@@ -68,7 +69,7 @@ interface SourceOptions {
 
 interface ListOptions extends SourceOptions, FilterOptions {
   readonly search?: string;
-  readonly limit: string;
+  readonly limit?: string;
   readonly cursor?: string;
   readonly all: boolean;
 }
@@ -106,38 +107,37 @@ function addList(group: Command, host: CliHost): void {
     group
       .command("list")
       .description(
-        "The envoys of all bolts, a page at a time; exit 3 when a bolt is missing. Just enrolled: envoys expected.",
+        "The envoys of all bolts; exit 3 when a bolt is missing. Just enrolled: envoys expected.",
       ),
   );
-  command.option("--bolt <bolt>", "only envoys of this bolt", once);
+  command.option("--bolt <bolt>", "only envoys of this bolt");
   withExample(
     command,
     "vigocli envoys list --hostname 'web*.east.example.com' --sort-by -last-run",
-    "vigocli envoys list --source fanout --all -o jsonl",
+    "vigocli envoys list --source fanout -o jsonl",
     "vigocli envoys list --pending -o name",
     "vigocli envoys list --fact release=12 --fact 'kernel<6.1.0-30'",
   );
   attachList<ListOptions>(command, host, async (session, options) => {
     const listed = await showList(session, options);
-    const isWhole = session.isTable && options.source !== "local";
+    const isWhole = session.isTable && options.source !== "local" && session.options.filter.length === 0;
     if (isWhole && (options.cursor ?? options.search) === undefined && !isFiltered(options))
       await noteExpected(session, listed);
   });
 }
 
 function listOptions(command: Command): Command {
-  filterOptions(command.option("--hostname <pattern>", "only envoys whose hostname matches", once))
+  filterOptions(command.option("--hostname <pattern>", "only envoys whose hostname matches"))
     .addOption(
       new Option(
         "--search <text>",
         "only envoys with this address, or with this text in their hostname, or else in their nodename",
       )
-        .argParser(once)
         .conflicts("hostname"),
     )
-    .option("--limit <count>", "rows of a page, 1 to 500", "500")
+    .option("--limit <count>", "only the first so many; with --cursor 500 unless given")
     .option("--cursor <cursor>", "go on after an earlier page: its `next` in -o json")
-    .option("--all", "all pages", false)
+    .option("--all", "all rows, also after --cursor", false)
     .addHelpText("after", `\n--sort-by takes: ${envoyWords.sort.join(", ")}`);
   return sourceOptions(command);
 }
@@ -154,23 +154,13 @@ function sourceOptions(command: Command): Command {
     .addOption(new Option("--require <what>", "ask every bolt whose copy is stale").choices(["fresh"]));
 }
 
-/** Prints one page of envoys, or every page with --all. If the part of a bolt is missing, it throws after printing. */
+/** Prints the envoys, and then throws if the part of a bolt is missing. */
 async function showList(session: Session, given: ListOptions): Promise<Listed> {
   const options = { ...given, ...(given.search !== undefined && (await searchFilters(session, given.search, given))) };
-  const first = await askPage(session, options, options.cursor ?? null);
-  const pages = [first];
-  let { next } = first;
-  while (options.all && next !== null && pages.length < pagesMax) {
-    const page = await askPage(session, options, next);
-    pages.push(page);
-    next = page.next;
-  }
-  const envoys = pages.flatMap((page) => page.envoys);
+  const { pages, rows: envoys, next, bolts, complete } = await readEnvoys(session, options);
+  const [first] = pages;
   const lastSeen = Object.fromEntries(pages.flatMap((page) => Object.entries(page.lastSeen ?? {})));
   const roughlySeen = pages.flatMap((page) => page.roughlySeen ?? []);
-  const missing = new Set(pages.flatMap(missingIn));
-  const bolts = worstSources(pages);
-  const complete = missing.size === 0;
   const ofFilter = factColumns(options.fact);
   // Without headers, scripts find columns by their position.
   const showsOwn =
@@ -180,7 +170,7 @@ async function showList(session: Session, given: ListOptions): Promise<Listed> {
   session.show({
     rows: envoys,
     columns: [
-      ...envoyColumns(lastSeen, new Set(roughlySeen), session.format === "table" && session.options.headers),
+      ...columnsOf(session, lastSeen, roughlySeen),
       ...ofFilter,
       ...own.filter(({ name }) => ofFilter.every((other) => other.name !== name)),
     ],
@@ -197,38 +187,50 @@ async function showList(session: Session, given: ListOptions): Promise<Listed> {
   if (envoys.some(({ duplicate }) => duplicate !== undefined))
     session.note(`Duplicate means that two machines use the same key. Next, ${duplicateAdvice}`);
   if (envoys.some(({ unserved }) => (unserved ?? "silent") !== "silent")) session.note(unservedNote);
-  if (next !== null)
-    session.note("There are more rows. To see them, use --all, or --cursor with the `next` of -o json.");
+  noteMoreRows(session, { next });
   await noteUntold(session, filterOf(options));
-  if (!complete) throw unanswered([...missing]);
+  if (!complete) throw unanswered(missingIn({ complete, bolts }));
   return { envoys, next };
 }
 
-/** For each bolt the worst source that any page had: a list is live only if all its pages were. */
-function worstSources(pages: readonly Answer<"envoys">[]): readonly SourceJson[] {
-  const weight = ({ source, ageMs }: SourceJson): number => (source === "live" ? -1 : (ageMs ?? Infinity));
-  const worst = new Map<string, SourceJson>();
-  for (const source of pages.flatMap(({ bolts }) => bolts)) {
-    const before = worst.get(source.bolt);
-    if (before === undefined || weight(source) > weight(before)) worst.set(source.bolt, source);
-  }
-  return [...worst.values()];
+/**
+ * The whole list is fetched in the order of hostnames, and sorted here. In any other order, a machine that changes
+ * between two pages would be missed or listed twice.
+ */
+async function readEnvoys(session: Session, options: ListOptions): Promise<Pages<Answer<"envoys">, EnvoyJson>> {
+  const { all, cursor = null } = options;
+  const limit = options.limit === undefined ? envoyPageMax : limitOf(options.limit);
+  const isWhole = cursor === null && (all || options.limit === undefined);
+  const { sort, isFalling } = orderOf(session.options.sortBy);
+  const order = { sort: isWhole ? "hostname" : sort, falling: isFalling && !isWhole ? "true" : "false" } as const;
+  const input = { ...filterOf(options), ...order, ...sourceOf(options) };
+  const list: PagedList<Answer<"envoys">, EnvoyJson> = {
+    pageMax: all ? Math.min(limit, envoyPageMax) : envoyPageMax,
+    ask: (after, size) => session.ask("envoys", { ...input, cursor: after, limit: String(size) }),
+    rowsOf: ({ envoys }) => envoys,
+    columnsOf: ({ lastSeen = {}, roughlySeen }) => [
+      ...columnsOf(session, lastSeen, roughlySeen),
+      ...factColumns(options.fact),
+      ...ownNameColumns<EnvoyJson>("any", ({ facts }) => facts),
+    ],
+  };
+  const read = await readPages(session, list, cursor, all || isWhole ? Infinity : limit);
+  if (!isWhole) return read;
+  const placed = read.rows.map((row) => ({ row, hostname: row.hostname, envoy: row.envoy, value: sortValueOf(row, sort) }));
+  return { ...read, rows: placed.sort((a, b) => comparePositions(a, b, isFalling)).map(({ row }) => row) };
 }
 
-function askPage(session: Session, options: ListOptions, cursor: string | null): Promise<Answer<"envoys">> {
-  const order = { ...orderOf(session.options.sortBy), cursor, limit: options.limit };
-  const input: VerbInput<"envoys"> = { ...filterOf(options), ...order, ...sourceOf(options) };
-  return session.ask("envoys", input);
+function columnsOf(session: Session, lastSeen: Readonly<Record<string, number>>, roughlySeen: readonly string[] = []): readonly Column<EnvoyJson>[] {
+  return envoyColumns(lastSeen, new Set(roughlySeen), session.format === "table" && session.options.headers);
 }
 
-/** The bolt sorts, because a page is not the whole list. */
-function orderOf(sortBy: string | undefined): Pick<VerbInput<"envoys">, "sort" | "falling"> {
+function orderOf(sortBy: string | undefined): { readonly sort: EnvoySort; readonly isFalling: boolean } {
   const text = sortBy?.replace(/^-/u, "").toLowerCase() ?? "hostname";
   const sort = envoyWords.sort.find((name) => name === text);
   if (sort === undefined) {
     throw badUsage("Cannot sort envoys by this field.", text, `--sort-by with one of ${envoyWords.sort.join(", ")}`);
   }
-  return { sort, falling: sortBy?.startsWith("-") === true ? "true" : "false" };
+  return { sort, isFalling: sortBy?.startsWith("-") === true };
 }
 
 function sourceOf({

@@ -4,7 +4,7 @@ import { countText } from "../../../adapters/wording/amount-text.ts";
 import { sourceLines } from "../../../adapters/terminal/envoy-listing.ts";
 import { attachShow, missingIn, unanswered, withExample } from "../actions.ts";
 import { byOption, groupColumns, noteUntold } from "./envoy-facts.ts";
-import { filterOf, filterOptions, once, type FilterOptions } from "./envoy-filter.ts";
+import { filterOf, filterOptions, type FilterOptions } from "./envoy-filter.ts";
 import type { CliHost } from "../host.ts";
 import type { Answer, Session } from "../session.ts";
 import { countedStateText } from "../../../adapters/wording/applied-text.ts";
@@ -22,7 +22,7 @@ export function addCount(group: Command, host: CliHost): void {
       )
       .argument("[pattern]", "only envoys whose hostname matches"),
   )
-    .option("--bolt <bolt>", "only envoys of this bolt", once)
+    .option("--bolt <bolt>", "only envoys of this bolt")
     .addOption(byOption());
   withExample(
     command,

@@ -4,6 +4,7 @@ import type { EnvoyJson } from "../../../adapters/status/envoy-json.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { envoyWords } from "../../admin-api/words.ts";
 import { envoyPageMax } from "../../../core/protocol/envoys.ts";
+import { commaSeparated } from "../../../adapters/input/command-line.ts";
 import { missingIn } from "../actions.ts";
 import { factOption, factsHelp } from "./envoy-facts.ts";
 import { badUsage, type Answer, type Session } from "../session.ts";
@@ -14,11 +15,10 @@ import { parsePattern } from "../../../core/pattern/glob.ts";
 export interface FilterOptions {
   readonly bolt?: string;
   readonly hostname?: string;
-  /** These four have a word, or several with commas. */
-  readonly status?: string;
-  readonly drift?: string;
-  readonly reachability?: string;
-  readonly policyState?: string;
+  readonly status?: readonly string[];
+  readonly drift?: readonly string[];
+  readonly reachability?: readonly string[];
+  readonly policyState?: readonly string[];
   readonly failing?: true;
   readonly pending?: true;
   readonly noPolicy?: true;
@@ -53,28 +53,22 @@ export function conditionOptions(command: Command): Command {
     .addOption(wordsOption("--reachability <word>", "reachability", envoyWords.reachability))
     .option("--misplaced", "only envoys that belong to another bolt", false)
     .option("--unserved", "only envoys whose bolt is dead, was removed or has left")
-    .option("--policy <version>", "only envoys whose last run had this version of the policy", once);
-}
-
-/** Parses a filter that has one value. A second one would replace the first without a word. */
-export function once(text: string, before: string | undefined): string {
-  if (before !== undefined) throw new InvalidArgumentError("This filter can be given only once.");
-  return text;
+    .option("--policy <version>", "only envoys whose last run had this version of the policy");
 }
 
 /** An option whose words add up, whether it is repeated or has them with commas. */
 function wordsOption(flags: string, what: string, words: readonly string[]): Option {
   const option = new Option(flags, `only envoys with this ${what}; several add up`).choices(words);
-  return option.argParser((text: string, before: string | undefined) => {
+  return option.argParser((text: string, before: readonly string[] | undefined) => {
     if (!text.split(",").every((word) => words.includes(word)))
       throw new InvalidArgumentError(`Allowed choices are ${words.join(", ")}.`);
-    return joined(before, text) ?? text;
+    return commaSeparated(text, before);
   });
 }
 
-/** The words of these texts, each once; null without any. */
-function joined(...texts: readonly (string | undefined)[]): string | null {
-  const words = new Set(texts.flatMap((text) => text?.split(",") ?? []));
+/** These words with commas between them, each once; null without any. */
+function joined(...lists: readonly (readonly string[] | undefined)[]): string | null {
+  const words = new Set(lists.flatMap((list) => list ?? []));
   return words.size === 0 ? null : [...words].join(",");
 }
 
@@ -84,10 +78,10 @@ export function filterOf(options: FilterOptions): VerbInput<"envoy-counts"> {
     bolt: bolt ?? null,
     // The pattern of an ephemeral token selects its machines.
     hostname: hostname === undefined ? null : globOfToken(hostname),
-    status: joined(status, failing && "failed,degraded"),
-    drift: drift ?? null,
-    reachability: reachability ?? null,
-    policyState: joined(options.policyState, pending && "pending", noPolicy && "no-policy"),
+    status: joined(status, failing && ["failed", "degraded"]),
+    drift: joined(drift),
+    reachability: joined(reachability),
+    policyState: joined(options.policyState, pending && ["pending"], noPolicy && ["no-policy"]),
     misplaced: misplaced ? "true" : null,
     ...(options.unserved && { unserved: "true" }),
     policy: policy ?? null,

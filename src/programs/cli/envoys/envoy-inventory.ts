@@ -15,7 +15,7 @@ import { attach, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { badUsage, type Answer, type Session } from "../session.ts";
 import { factOption, factsHelp } from "./envoy-facts.ts";
-import { conditionOptions, filterOf, once, pagesMax, type FilterOptions } from "./envoy-filter.ts";
+import { conditionOptions, filterOf, pagesMax, type FilterOptions } from "./envoy-filter.ts";
 
 type ByName<Value> = Readonly<Record<string, Value>>;
 type Variables = ByName<string | number | boolean | readonly string[]>;
@@ -52,9 +52,9 @@ export function addInventory(group: Command, host: CliHost): void {
     )
     .option("--max-age <duration>", "take a bolt as missing if its copy here is older")
     .option("--partial", "go on although a bolt is missing", false)
-    .option("--crate <crate>", "only envoys that get this crate", once)
-    .option("--hostname <pattern>", "only envoys whose hostname matches", once)
-    .option("--bolt <bolt>", "only envoys of this bolt", once);
+    .option("--crate <crate>", "only envoys that get this crate")
+    .option("--hostname <pattern>", "only envoys whose hostname matches")
+    .option("--bolt <bolt>", "only envoys of this bolt");
   withExample(
     conditionOptions(command).addOption(factOption()).addHelpText("after", factsHelp),
     "vigocli envoys inventory ansible --out fleet.json",

@@ -19,7 +19,7 @@ import {
   type DryRunFields,
   type MutationOptions,
 } from "../actions.ts";
-import { askAllEnvoys, conditionOptions, filterOf, isFiltered, once, type FilterOptions } from "./envoy-filter.ts";
+import { askAllEnvoys, conditionOptions, filterOf, isFiltered, type FilterOptions } from "./envoy-filter.ts";
 import { badUsage, type Session } from "../session.ts";
 import { momentOf } from "../option-values.ts";
 
@@ -57,8 +57,8 @@ const skippedTexts: Readonly<Record<Skipped["why"], string>> = {
 const namedMax = 3;
 
 export function removalOptions(command: Command): Command {
-  return conditionOptions(command.option("--hostname <pattern>", "all whose hostname is this or matches it", once))
-    .option("--bolt <bolt>", "all that this bolt serves", once)
+  return conditionOptions(command.option("--hostname <pattern>", "all whose hostname is this or matches it"))
+    .option("--bolt <bolt>", "all that this bolt serves")
     .option("--since <time>", "all that are offline and were last seen so long ago, such as 7d, or before a moment");
 }
 

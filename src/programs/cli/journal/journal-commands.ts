@@ -11,6 +11,7 @@ import type { VerbInput } from "../../admin-api/verbs.ts";
 import { attach, attachList, attachLongRunning, isTemporary, missingIn, unanswered, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { CatchingUp, liveIn, type ReadSince } from "./catching-up.ts";
+import { limitOf, noteMoreRows, readPages, type PagedList } from "../pages.ts";
 import { csvHeader, csvLine, entryColumns, verdictColumns, widened, type FilterOptions } from "./journal-listing.ts";
 import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
@@ -129,28 +130,31 @@ function readerOf(session: Session, verb: ListVerb, { since, before, ...filter }
 
 function addList(command: Command, verb: ListVerb, host: CliHost): void {
   filterOptions(command, verb)
-    .option("--limit <count>", `of a page, 1 to ${pageMax}`, "50")
+    .option("--limit <count>", "only the newest so many", "50")
     .option("--cursor <cursor>", "the page after that one, as -o json gave it");
   attachLongRunning<ListOptions>(command, host, async (session, { limit, cursor = null, ...filter }) => {
     const read = readerOf(session, verb, filter);
-    const first = await read({ limit, cursor });
+    const columns = entryColumns(verb === "events", verb === "events");
+    const list: PagedList<Answer<"events">, EntryJson> = {
+      pageMax,
+      ask: (after, size) => read({ cursor: after, limit: size }),
+      rowsOf: ({ entries }) => entries,
+      columnsOf: () => columns,
+    };
+    const { pages, rows: entries, ...sources } = await readPages(session, list, cursor, limitOf(limit));
+    const first = { ...pages[0], ...sources, entries };
     // An empty list may come from a misspelled --verb or --result, which is then refused.
     if (first.entries.length === 0) requireKnownWords(filter);
     for (const note of copyNotes(first)) session.note(note);
     for (const note of first.notes ?? []) session.note(note);
     if (session.options.watch) {
-      const showsNewest = cursor === null && (first.entries.length > 0 || first.next === null);
-      const beginMs = showsNewest ? (first.entries.at(-1)?.wallMs ?? 0) : await newestMs(session, verb, filter);
+      const beginMs = cursor === null && session.options.filter.length === 0 ? (first.entries.at(-1)?.wallMs ?? 0) : await newestMs(session, verb, filter);
       return follow(session, verb, read, first, beginMs);
     }
-    showEntries(session, entryColumns(verb === "events", verb === "events"), first, true);
-    if (first.entries.length === 0)
+    showEntries(session, columns, first, true);
+    if (first.entries.length === 0 && session.options.filter.length === 0)
       session.note(first.ordersHidden === true ? "No event matches." : "No entry matches.");
-    if (first.next !== null)
-      session.note(
-        "There are more entries. " +
-          "To see them, raise --limit, or run with -o json and pass its `next` field to --cursor.",
-      );
+    noteMoreRows(session, first);
     if (!first.complete) throw whyPartial(first);
   });
 }

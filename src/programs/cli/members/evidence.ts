@@ -1,7 +1,10 @@
 /** `spanner evidence`: records of misbehaving bolts, oldest first. */
 import type { Command } from "commander";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
-import type { Column } from "../../../adapters/terminal/listing.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { evidenceLimit } from "../../../adapters/store/stored-state.ts";
+import { rowFilter, type Column } from "../../../adapters/terminal/listing.ts";
+import { limitOf } from "../pages.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";
 import { attachList, withExample } from "../actions.ts";
@@ -30,9 +33,13 @@ export function addEvidence(spanner: Command, host: CliHost): void {
     .option("--limit <n>", "the newest so many, 1 to 1000", "100");
   withExample(command, "vigocli spanner evidence", "vigocli spanner evidence west-1 --limit 10 -o json");
   attachList<{ readonly limit: string }>(command, host, async (session, { limit }, [bolt]) => {
-    const { evidence } = await session.ask("evidence", { bolt: bolt ?? null, limit });
+    const { filter } = session.options;
+    const passes = rowFilter(columns, filter);
+    if (!passes.ok) throw new Refused(passes.refusal);
+    const { evidence } = await session.ask("evidence", { bolt: bolt ?? null, limit: filter.length > 0 ? evidenceLimit : limit });
     const status = await askStatus(session);
-    const rows = evidence.map((one): Piece => ({ ...one, name: nameOf(status, one.about) }));
+    const all = evidence.map((one): Piece => ({ ...one, name: nameOf(status, one.about) }));
+    const rows = all.filter(passes.value).slice(-limitOf(limit));
     session.show({
       rows,
       columns,

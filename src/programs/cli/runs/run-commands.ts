@@ -13,6 +13,7 @@ import { wallText } from "../../../core/kernel/time.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";
 import { attachList, attachShow, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";
+import { limitOf, noteMoreRows, readPages, type PagedList } from "../pages.ts";
 import { runsMissing } from "./missing-runs.ts";
 import { addFailures } from "./run-failures.ts";
 import type { Answer, Session } from "../session.ts";
@@ -64,7 +65,7 @@ function listOptions(command: Command): Command {
     .addOption(statusOption())
     .option("--since <when>", "only runs begun then or later: 2026-03-01T12:00:00Z, or 1h for an hour ago")
     .option("--before <when>", "only runs begun before then")
-    .option("--limit <count>", "rows of a page, 1 to 200", "100")
+    .option("--limit <count>", "only the newest so many", "100")
     .option("--cursor <cursor>", "go on after an earlier page: its `next` in -o json");
 }
 
@@ -80,19 +81,20 @@ async function showRuns(session: Session, options: ListOptions): Promise<void> {
   const input: VerbInput<"runs"> = {
     bolt: bolt ?? null,
     envoy: envoy ?? null,
-    limit,
-    cursor: cursor ?? null,
     sinceMs: momentOf(since, nowMs()),
     beforeMs: momentOf(before, nowMs()),
   };
   const ask = (more: VerbInput<"runs">): Promise<Answer<"runs">> =>
     envoy === undefined ? session.ask("runs", { ...input, ...more }) : askRunsOf(session, envoy, { ...input, ...more });
-  const answer = await askByStatus(
-    ask,
-    envoyWords.status.filter((word) => status.includes(word)),
-    limit,
-  );
-  const { runs, next, gaps, complete, bolts } = answer;
+  const statuses = envoyWords.status.filter((word) => status.includes(word));
+  const list: PagedList<Answer<"runs">, RunJson> = {
+    pageMax: runPageMax,
+    ask: (after, size) => askByStatus((more) => ask({ ...more, cursor: after }), statuses, size),
+    rowsOf: ({ runs }) => runs,
+    columnsOf: () => [...runColumns, ...ownNameColumns<RunJson>("any", ({ own }) => own)],
+  };
+  const { pages, rows: runs, next, complete, bolts } = await readPages(session, list, cursor ?? null, limitOf(limit));
+  const { gaps } = pages.find((page) => page.gaps !== undefined) ?? {};
   session.show({
     rows: runs,
     // Without headers, scripts find columns by their position.
@@ -101,27 +103,22 @@ async function showRuns(session: Session, options: ListOptions): Promise<void> {
     json: (rows) => ({ runs: rows, next, gaps, complete, bolts }),
     footing: [["shown", countLine(runs.length, next === null, "run")], ...sourceLines(bolts, "runs")],
   });
-  if (next !== null)
-    session.note(
-      "There are more rows. To see them, use a --limit of up to 200, or --cursor with the `next` of -o json.",
-    );
+  noteMoreRows(session, { next });
   if (gaps !== undefined) {
     const message = `${gapsText(gaps)}: lost with the disk of a bolt, or never reported.`;
     throw new Refused({ code: "ANSWERS_MISSING", message, value: envoy ?? "" });
   }
-  if (!complete) throw runsMissing(answer, untilExpired);
+  if (!complete) throw runsMissing({ complete, bolts }, untilExpired);
 }
 
 /** Bolts take one status in a question, so several share the page, which ends where the first of their parts does. */
 async function askByStatus(
   ask: (input: VerbInput<"runs">) => Promise<Answer<"runs">>,
   statuses: readonly RunJson["status"][],
-  limit: string,
+  limit: number,
 ): Promise<Answer<"runs">> {
-  if (statuses.length < 2) return ask({ status: statuses[0] ?? null });
-  // A wrong limit is passed on, for the server to refuse.
-  const isRight = /^[1-9]\d*$/u.test(limit) && Number(limit) <= runPageMax;
-  const share = isRight ? Math.max(1, Math.floor(Number(limit) / statuses.length)) : limit;
+  if (statuses.length < 2) return ask({ status: statuses[0] ?? null, limit });
+  const share = Math.max(1, Math.floor(limit / statuses.length));
   const parts = await Promise.all(statuses.map((status) => ask({ status, limit: share })));
   const all = parts.flatMap(({ runs, next }) => runs.map((run) => ({ run, next: run === runs.at(-1) ? next : null })));
   all.sort(

@@ -7,8 +7,9 @@ import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts"
 import { ageColumn, momentText } from "../../../adapters/terminal/moments.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { wallText } from "../../../core/kernel/time.ts";
-import type { FailingSince, TrendSpan } from "../../../core/protocol/runs.ts";
+import { failureRowsMax, type FailingSince, type TrendSpan } from "../../../core/protocol/runs.ts";
 import { attachList, withExample } from "../actions.ts";
+import { limitOf, noteMoreRows, readPages, type PagedList } from "../pages.ts";
 import { runsMissing } from "./missing-runs.ts";
 import type { CliHost } from "../host.ts";
 import { momentOf } from "../option-values.ts";
@@ -77,7 +78,7 @@ export function addFailures(group: Command, host: CliHost): void {
     .description("Envoys that fail now, by hostname: on what, since when, and why.")
     .option("--resource <id>", "only envoys on which this resource fails, as runs failures names it; - for a whole run")
     .option("--since <when>", "only failures that began then or later: publish for the last publish, a date, or 1h")
-    .option("--limit <count>", "rows of a page, 1 to 100", "50")
+    .option("--limit <count>", "only the first so many", "50")
     .option("--cursor <cursor>", "go on after an earlier page: its `next` in -o json");
   withExample(failing, "vigocli runs failing --since publish", "vigocli runs failing --resource 'service nginx'");
   attachList<FailingOptions>(failing, host, showFailing);
@@ -119,8 +120,15 @@ async function showFailing(session: Session, options: FailingOptions): Promise<v
   const { resource = null, limit, cursor = null } = options;
   const nowMs = session.host.nowMs();
   const since = options.since === "publish" ? options.since : momentOf(options.since, nowMs);
-  const answer = await session.ask("run-failing", { resource, since, limit, cursor });
-  const { envoys, total, publish, next, more, complete, bolts } = answer;
+  const list: PagedList<Answer<"run-failing">, Failing> = {
+    pageMax: failureRowsMax,
+    ask: (after, size) => session.ask("run-failing", { resource, since, limit: size, cursor: after }),
+    rowsOf: ({ envoys }) => envoys,
+    columnsOf: () => failingColumns,
+  };
+  const { pages, rows: envoys, next, complete, bolts } = await readPages(session, list, cursor, limitOf(limit));
+  const [{ total, publish }] = pages;
+  const more = pages.some((page) => page.more);
   const heading: HeadingLine[] = [["failing", countText(total, "envoy")]];
   if (publish !== null) heading.push(["since", `version ${publish.version}, ${momentText(publish.atMs, nowMs)}`]);
   session.show({
@@ -131,13 +139,10 @@ async function showFailing(session: Session, options: FailingOptions): Promise<v
     heading,
     footing: sourceLines(bolts, "runs"),
   });
-  if (next !== null)
-    session.note(
-      "There are more rows. To see them, use a --limit of up to 100, or --cursor with the `next` of -o json.",
-    );
+  noteMoreRows(session, { next });
   if (more) session.note("More envoys are failing than are shown. To list them all, run vigocli envoys list --failing");
   if (resource !== null && total === 0) session.note("To list the failing resources, run vigocli runs failures");
-  if (!complete) throw runsMissing(answer, "vigocli envoys expected");
+  if (!complete) throw runsMissing({ complete, bolts }, "vigocli envoys expected");
 }
 
 const barWidth = 20;

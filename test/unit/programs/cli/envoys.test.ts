@@ -133,10 +133,12 @@ test("runs failing shows since when and why each envoy fails, and runs trend nam
   expect(shown.code).toBe(3);
 });
 
-test("runs of two statuses share a page, missing runs are named, and a program's output keeps its lines", async () => {
+test("runs of two statuses share the limit, missing runs are named, and a program's output keeps its lines", async () => {
   const page = { type: "runs", complete: true, bolts: [live] } as const;
   const at = (number: number): RunReport => runReport(number, { startedMs: number });
   const parts = [
+    json({ ...page, runs: [at(2)], next: null }),
+    json({ ...page, runs: [], next: null }),
     json({ ...page, runs: [at(9), at(2)], next: null }),
     json({ ...page, runs: [at(8), at(5)], next: "after-5" }),
   ];
@@ -144,8 +146,13 @@ test("runs of two statuses share a page, missing runs are named, and a program's
     "runs list --status failed --status degraded --limit 4 -o json",
     () => parts.pop() ?? json({ ...page, runs: [], next: null }),
   );
-  expect(both.asked).toMatchObject([{ input: { status: "degraded", limit: 2 } }, { input: { status: "failed" } }]);
-  expect(JSON.parse(both.out)).toMatchObject({ runs: [{ number: 9 }, { number: 8 }, { number: 5 }], next: "after-5" });
+  expect(both.asked).toMatchObject([
+    { input: { status: "degraded", limit: 2 } },
+    { input: { status: "failed", limit: 2 } },
+    { input: { status: "degraded", limit: 1, cursor: "after-5" } },
+    { input: { status: "failed", limit: 1, cursor: "after-5" } },
+  ]);
+  expect(JSON.parse(both.out)).toMatchObject({ runs: [9, 8, 5, 2].map((number) => ({ number })), next: null });
   const gaps = [{ from: 3, to: 8 }];
   const torn = await runAt("runs list", () =>
     json({ ...page, runs: [at(9), at(2)], next: null, gaps, complete: false }),
@@ -348,17 +355,70 @@ test("what is typed is what is asked; the bolt puts envoys in order", async () =
   expect(of.asked).toMatchObject([{ verb: "envoys", input: { bolt: "west-1" } }]);
 });
 
-test("a page that is not the last says how to go on, and --all goes on", async () => {
-  const pages = (_verb: unknown, input: unknown): AnswerJson => {
-    const { cursor } = input as { cursor: string | null };
-    return cursor === null ? envoys({ next: "aa" }) : envoys({ envoys: [envoyReport(3)] });
+/** A server with this many machines, which gives them by hostname. Every tenth of the last hundred has failed. */
+function fleetOf(count: number): Answers {
+  const all = Array.from({ length: count }, (_, at) =>
+    envoyReport(1, {
+      hostname: `m${String(at).padStart(4, "0")}` as Hostname,
+      status: at >= count - 100 && at % 10 === 0 ? "failed" : "converged",
+      lastRunMs: (at * 7) % count,
+    }),
+  );
+  return (verb, input) => {
+    if (verb === "expected") return json({ type: "expected", envoys: [], more: false, missing: [] });
+    const { cursor, limit } = input as { cursor: string | null; limit: string };
+    const end = Number(cursor) + Number(limit);
+    return envoys({ envoys: all.slice(Number(cursor), end), next: end < count ? String(end) : null });
   };
-  const first = await runAt("envoys list", pages);
-  expect(first.out).toMatch(/^shown: +the first 2 envoys$/mu);
-  expect(first.err).toContain("--all");
-  const all = await runAt("envoys list --all -o name", pages);
-  expect(all.out.trim().split("\n")).toHaveLength(3);
-  expect(all.asked).toHaveLength(2);
+}
+
+async function namesOf(options: string, count = 1_201): Promise<string[]> {
+  const { code, out } = await runAt(`envoys list -o name ${options}`.trim(), fleetOf(count));
+  expect(code).toBe(0);
+  return out.match(/m\d+/gu) ?? [];
+}
+
+test("a list has every machine, unless --limit or --cursor asks for a page", async () => {
+  expect(await namesOf("")).toHaveLength(1_201);
+  expect(await namesOf("--limit 700")).toHaveLength(700);
+  expect(await namesOf("--cursor 100")).toHaveLength(500);
+  expect(await namesOf("--cursor 100 --all")).toHaveLength(1_101);
+  const page = await runAt("envoys list --limit 2", fleetOf(3));
+  expect(page.out).toMatch(/^shown: +the first 2 envoys$/mu);
+  expect(page.err).toContain("--cursor");
+});
+
+test("--filter searches all pages, and the cursor of a filled limit skips no match", async () => {
+  expect(await namesOf("--filter status=failed")).toHaveLength(10);
+  const { out } = await runAt("envoys list --filter status=failed --limit 3 -o json", fleetOf(1_201));
+  const { envoys: found, next } = JSON.parse(out) as { envoys: EnvoyJson[]; next: string };
+  expect(found.map(({ hostname }) => hostname)).toEqual(["m1110", "m1120", "m1130"]);
+  expect(await namesOf(`--filter status=failed --limit 1 --cursor ${next}`)).toEqual(["m1140"]);
+  expect((await runAt("envoys list --filter status=degraded", fleetOf(1_201))).err).toContain("Nothing matches");
+  expect(await runAt("envoys list --filter stauts=failed", fleetOf(1_201))).toMatchObject({ code: 2, asked: [{}] });
+});
+
+test("a whole list is fetched by hostname, which no run changes, and is sorted afterwards", async () => {
+  const { out, asked } = await runAt("envoys list --sort-by -last-run -o json", fleetOf(1_201));
+  const times = (JSON.parse(out) as { envoys: EnvoyJson[] }).envoys.map(({ lastRunMs }) => lastRunMs);
+  expect(times).toEqual(Array.from({ length: 1_201 }, (_, at) => 1_200 - at));
+  expect(asked).toMatchObject(Array.from({ length: 3 }, () => ({ input: { sort: "hostname", falling: "false" } })));
+});
+
+test("a list whose pages run in a circle fails", async () => {
+  const { code, err } = await runAt("envoys list", () => envoys({ next: "aa" }));
+  expect([code, err]).toEqual([1, expect.stringContaining("does not end")]);
+});
+
+test("runs are read on until the limit is filled with matches", async () => {
+  const all = Array.from({ length: 450 }, (_, at) => runReport(450 - at, { trigger: at < 440 ? "interval" : "push" }));
+  const { out } = await runAt("runs list --filter why=push --limit 4 -o name", (_verb, input) => {
+    const { cursor, limit } = input as { cursor: string | null; limit: number };
+    const end = Number(cursor) + limit;
+    const next = end < all.length ? String(end) : null;
+    return json({ type: "runs", runs: all.slice(Number(cursor), end), next, complete: true, bolts: [live] });
+  });
+  expect(out.match(/\d+$/gmu)).toEqual(["10", "9", "8", "7"]);
 });
 
 test("CN-3 T31 control characters of a hostname never reach the terminal raw", async () => {

@@ -73,10 +73,7 @@ test.each([
   expect(out.match(/unlisted|old|lost\d|new\d|later/gu)).toEqual(["old", "lost0", "lost1", "lost2", ...fresh, "later"]);
 });
 
-test.each([
-  ["came from --cursor", ["old0", "new"]],
-  ["was empty, since the search had not ended", ["new"]],
-])("--watch prints no old entry after an outage, if its first page %s", async (how, printed) => {
+test("--watch prints no old entry after an outage, if its first page came from --cursor", async () => {
   const harness = new Harness("east", "west");
   const api = new HarnessApi(harness, harness.bolt("east"));
   const west = harness.bolt("west");
@@ -90,18 +87,14 @@ test.each([
   const restart = (): void => void (west.boot(), harness.link(), write("new"));
   const steps = [() => west.crash(), restart, () => undefined, () => undefined];
   const pause = async (): Promise<boolean> => (steps.shift()?.(), steps.length > 0);
-  let isCutShort = how !== "came from --cursor";
-  const { out } = await runAt(
-    `events --watch ${isCutShort ? "--kind event" : `--verb seen --cursor ${next}`}`,
-    async (_verb, input) => {
-      const found = await api.ask("events", input as object);
-      const cut = isCutShort ? { entries: [], next } : {};
-      isCutShort = false;
-      return { answer: "journal", ...found, ...cut } as AnswerJson;
-    },
-    { pause },
-  );
-  expect(out.match(/old\d|new/gu)).toEqual(printed);
+  const { out } = await api.cli(`events --watch --verb seen --cursor ${next}`, "owner", { pause });
+  expect(out.match(/old\d|new/gu)).toEqual(["old0", "new"]);
+});
+
+test("a search goes on over empty pages until the limit is filled", async () => {
+  const pages = [page([], "f", "a"), page([9], "g", "b"), page([], "h", "c"), page([4], "i", "d")];
+  const { out } = await runAt("audit log --limit 2 -o json", () => required(pages.shift(), "too many requests"));
+  expect(JSON.parse(out)).toMatchObject({ entries: [{ seq: 9 }, { seq: 4 }], next: "d", follow: "f" });
 });
 
 test("JO-11 an export reads all pages, and text stays text in CSV", async () => {
