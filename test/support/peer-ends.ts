@@ -17,6 +17,7 @@ import { openTls, type TlsMaterial } from "../../src/adapters/crypto/tls.ts";
 import { encodeFrame } from "../../src/core/wire/frames.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 import { signRow } from "../../src/core/wire/rows.ts";
+import { Agents } from "../../transports/grpc/agents.ts";
 import { Peers } from "../../transports/grpc/peers.ts";
 import type { PeersOptions } from "../../transports/grpc/peers-options.ts";
 import { waitTimeoutMs } from "./timeouts.ts";
@@ -108,7 +109,7 @@ export class PeerEnd {
     const tls = order.tls ?? (await newTls());
     const events = new EventRecorder<PeerEvent>();
     const answer = order.answer ?? ((frame): Uint8Array => frame);
-    const { peers, port } = await Peers.open({
+    const { peers, port, grpc } = await Peers.open({
       host: "127.0.0.1",
       port: order.port ?? 0,
       tls: { certChain: tls.certPem, key: tls.keyPem },
@@ -133,6 +134,9 @@ export class PeerEnd {
         onTrouble: (_peer, why) => events.add({ type: "trouble", why }),
       },
     });
+    // Peers ask the service for agents for the proof of a key.
+    const agents = new Agents(grpc, { self, acceptsKey: () => false, onRequest: () => undefined });
+    onTestFinished(() => agents.close());
     const end = new PeerEnd(self, tls, port, peers, events);
     onTestFinished(() => end.close());
     return end;

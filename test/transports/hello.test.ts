@@ -136,15 +136,15 @@ test("RL-4 a bolt before 0.5.0, whose proof offers no bulk connection, is refuse
   expect(east.peers.stats().open).toBe(0);
 });
 
-test("TR-2 a server with a foreign certificate gets no byte inside TLS", async () => {
-  const east = await PeerEnd.open();
+test("TR-2 a server with a foreign certificate gets no hello", async () => {
+  const east = await PeerEnd.open({ times: { connect: 300 } });
   const west = await PeerEnd.open();
   const imposter = await newTls();
-  let bytes = 0;
+  const received: Buffer[] = [];
   let connections = 0;
   const options = { key: imposter.keyPem, cert: imposter.certPem, ALPNProtocols: ["h2"] };
   const server = createServer(options, (socket) => {
-    socket.on("data", (chunk: Buffer) => (bytes += chunk.length));
+    socket.on("data", (chunk: Buffer) => received.push(chunk));
     socket.on("error", () => undefined);
   });
   server.on("connection", () => connections++);
@@ -155,7 +155,25 @@ test("TR-2 a server with a foreign certificate gets no byte inside TLS", async (
   const trouble = await east.events.first((one) => one.type === "trouble", "trouble");
   expect(JSON.stringify(trouble)).toContain("certificate");
   expect(connections).toBeGreaterThan(0);
-  expect(bytes).toBe(0);
+  expect(Buffer.concat(received).includes(Buffer.from(genesis, "hex"))).toBe(false);
+});
+
+test("TR-2 two bolts that both have new TLS keys link by the proof of their own keys", async () => {
+  const [east, west] = [await PeerEnd.open(), await PeerEnd.open()];
+  const { pin } = await newTls();
+  const outdated = { tlsPin: pin, caCertificate: new Uint8Array(0) };
+  east.keep([{ ...west.address(), ...outdated }]);
+  west.keep([{ ...east.address(), ...outdated }]);
+  for (const { events } of [east, west]) await events.first((one) => one.type === "link" && one.isUp, "the link");
+  expect([east, west].map(({ peers }) => peers.stats().open)).toEqual([1, 1]);
+});
+
+test("TR-2 T8 the proof of another bolt does not stand in for the pin", async () => {
+  const [east, west, north] = [await PeerEnd.open(), await PeerEnd.open(), await PeerEnd.open()];
+  north.keep([]);
+  east.keep([{ ...west.address(), grpc: north.address().grpc }]);
+  // After a hello, it would say that another bolt answers there.
+  expect(JSON.stringify(await east.events.first((one) => one.type === "trouble", "trouble"))).toContain("certificate");
 });
 
 test("TR-2 the pin alone and the CA alone are each enough, neither is needed before a PROFILE is held", async () => {

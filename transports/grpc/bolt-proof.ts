@@ -1,5 +1,5 @@
 /**
- * The proof of a bolt to an agent: its signature over a value that only the two ends of one TLS connection know
+ * The proof of a bolt to an agent, or to a peer that does not know its certificate: its signature over a value that only the two ends of one TLS connection know
  * (RFC 9266). A man in the middle with the bolt's TLS key has two connections, so he cannot pass a proof on.
  */
 import { createPublicKey, verify } from "node:crypto";

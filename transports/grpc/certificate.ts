@@ -1,6 +1,6 @@
 /**
- * Checks TLS certificates. A peer's certificate must match the pin or the authority in the peer's PROFILE; the hello
- * then proves the bolt's key over that certificate (TR-2). Of an agent's certificate only the key counts, and no
+ * Checks TLS certificates. A peer's certificate must match the pin or the authority in the peer's PROFILE, or else
+ * the peer has to prove its key first (dial.ts). The hello proves the bolt's key over that certificate (TR-2). Of an agent's certificate only the key counts, and no
  * authority vouches for it (TR-19).
  */
 import { X509Certificate, createHash } from "node:crypto";

@@ -66,7 +66,10 @@ export function select<Row>(listing: Listing<Row>, { sortBy, filters }: Selectio
 }
 
 /** The test of a row against all these filters; `BAD_USAGE` for an unknown field. */
-export function rowFilter<Row>(columns: readonly Column<Row>[], filters: readonly string[]): Outcome<(row: Row) => boolean> {
+export function rowFilter<Row>(
+  columns: readonly Column<Row>[],
+  filters: readonly string[],
+): Outcome<(row: Row) => boolean> {
   const tests: ((row: Row) => boolean)[] = [];
   for (const filter of filters) {
     const at = filter.indexOf("=");

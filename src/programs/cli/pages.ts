@@ -43,12 +43,17 @@ export async function readPages<Page extends Sourced, Row>(
   const pages: Page[] = [];
   let sources: Sourced = { next: cursor, complete: true, bolts: [] };
   do {
-    if (cursors.has(sources.next)) throw new Refused({ code: "ANSWER_INVALID", message: "The server's list does not end." });
+    if (cursors.has(sources.next))
+      throw new Refused({ code: "ANSWER_INVALID", message: "The server's list does not end." });
     cursors.add(sources.next);
     const { page, matches } = await readPage(list, filter, sources.next, limit - rows.length);
     if (pages.length === 0 || matches.length > 0) pages.push(page);
     rows.push(...matches);
-    sources = { next: page.next, complete: sources.complete && page.complete, bolts: worstSources([...sources.bolts, ...page.bolts]) };
+    sources = {
+      next: page.next,
+      complete: sources.complete && page.complete,
+      bolts: worstSources([...sources.bolts, ...page.bolts]),
+    };
   } while (sources.next !== null && rows.length < limit);
   return { ...sources, rows, pages: [required(pages[0], "no page was read"), ...pages.slice(1)] };
 }

@@ -21,13 +21,7 @@ import { comparePositions, sortValueOf } from "../../../core/protocol/envoy-orde
 import { envoyPageMax, type EnvoySort } from "../../../core/protocol/envoys.ts";
 import { limitOf, noteMoreRows, readPages, type PagedList, type Pages } from "../pages.ts";
 import { addCount } from "./envoy-count.ts";
-import {
-  filterOf,
-  filterOptions,
-  isFiltered,
-  searchFilters,
-  type FilterOptions,
-} from "./envoy-filter.ts";
+import { filterOf, filterOptions, isFiltered, searchFilters, type FilterOptions } from "./envoy-filter.ts";
 import { factColumns, noteUntold } from "./envoy-facts.ts";
 import { factLines, noFactsText } from "../../../adapters/wording/fact-text.ts";
 import { factNames } from "../../../core/policy/facts.ts";
@@ -106,9 +100,7 @@ function addList(group: Command, host: CliHost): void {
   const command = listOptions(
     group
       .command("list")
-      .description(
-        "The envoys of all bolts; exit 3 when a bolt is missing. Just enrolled: envoys expected.",
-      ),
+      .description("The envoys of all bolts; exit 3 when a bolt is missing. Just enrolled: envoys expected."),
   );
   command.option("--bolt <bolt>", "only envoys of this bolt");
   withExample(
@@ -132,8 +124,7 @@ function listOptions(command: Command): Command {
       new Option(
         "--search <text>",
         "only envoys with this address, or with this text in their hostname, or else in their nodename",
-      )
-        .conflicts("hostname"),
+      ).conflicts("hostname"),
     )
     .option("--limit <count>", "only the first so many; with --cursor 500 unless given")
     .option("--cursor <cursor>", "go on after an earlier page: its `next` in -o json")
@@ -216,11 +207,20 @@ async function readEnvoys(session: Session, options: ListOptions): Promise<Pages
   };
   const read = await readPages(session, list, cursor, all || isWhole ? Infinity : limit);
   if (!isWhole) return read;
-  const placed = read.rows.map((row) => ({ row, hostname: row.hostname, envoy: row.envoy, value: sortValueOf(row, sort) }));
+  const placed = read.rows.map((row) => ({
+    row,
+    hostname: row.hostname,
+    envoy: row.envoy,
+    value: sortValueOf(row, sort),
+  }));
   return { ...read, rows: placed.sort((a, b) => comparePositions(a, b, isFalling)).map(({ row }) => row) };
 }
 
-function columnsOf(session: Session, lastSeen: Readonly<Record<string, number>>, roughlySeen: readonly string[] = []): readonly Column<EnvoyJson>[] {
+function columnsOf(
+  session: Session,
+  lastSeen: Readonly<Record<string, number>>,
+  roughlySeen: readonly string[] = [],
+): readonly Column<EnvoyJson>[] {
   return envoyColumns(lastSeen, new Set(roughlySeen), session.format === "table" && session.options.headers);
 }
 

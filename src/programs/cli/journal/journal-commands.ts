@@ -148,7 +148,10 @@ function addList(command: Command, verb: ListVerb, host: CliHost): void {
     for (const note of copyNotes(first)) session.note(note);
     for (const note of first.notes ?? []) session.note(note);
     if (session.options.watch) {
-      const beginMs = cursor === null && session.options.filter.length === 0 ? (first.entries.at(-1)?.wallMs ?? 0) : await newestMs(session, verb, filter);
+      const beginMs =
+        cursor === null && session.options.filter.length === 0
+          ? (first.entries.at(-1)?.wallMs ?? 0)
+          : await newestMs(session, verb, filter);
       return follow(session, verb, read, first, beginMs);
     }
     showEntries(session, columns, first, true);

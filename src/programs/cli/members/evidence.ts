@@ -36,7 +36,10 @@ export function addEvidence(spanner: Command, host: CliHost): void {
     const { filter } = session.options;
     const passes = rowFilter(columns, filter);
     if (!passes.ok) throw new Refused(passes.refusal);
-    const { evidence } = await session.ask("evidence", { bolt: bolt ?? null, limit: filter.length > 0 ? evidenceLimit : limit });
+    const { evidence } = await session.ask("evidence", {
+      bolt: bolt ?? null,
+      limit: filter.length > 0 ? evidenceLimit : limit,
+    });
     const status = await askStatus(session);
     const all = evidence.map((one): Piece => ({ ...one, name: nameOf(status, one.about) }));
     const rows = all.filter(passes.value).slice(-limitOf(limit));

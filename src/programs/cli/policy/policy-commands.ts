@@ -61,7 +61,9 @@ export function addPolicyCommands(group: Command, host: CliHost): void {
     .description("The versions that were published; which is live, and by whom.")
     .option("--all", "every version, and not only the newest 200", false);
   withExample(history, "vigocli config history -o wide", "vigocli config history --all -o json");
-  attachList<{ all: boolean }>(history, host, (session, { all }) => showHistory(session, all || session.options.filter.length > 0));
+  attachList<{ all: boolean }>(history, host, (session, { all }) =>
+    showHistory(session, all || session.options.filter.length > 0),
+  );
   const diff = group
     .command("diff")
     .description("What a version changed against the version before it, by name and in lines.")
