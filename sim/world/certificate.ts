@@ -24,6 +24,8 @@ export interface Ending {
   readonly renews: boolean;
 }
 
+const oldCertificateMs = 365 * 86_400_000;
+
 export class SimCertificate {
   #ca: Validity;
   #leaf: Validity;
@@ -34,7 +36,8 @@ export class SimCertificate {
 
   /** Without `ending`, these are the files that a server makes for itself. */
   constructor(issuedUs: number, ending?: Ending) {
-    const issuedMs = trueMs(issuedUs);
+    // One that ends soon is an old one, since a short one would be warned of later.
+    const issuedMs = Math.min(trueMs(issuedUs), trueMs(ending?.endsUs ?? Infinity) - oldCertificateMs);
     const usual = newCaValidity(issuedMs);
     const within = { ...usual, endsMs: ending === undefined ? usual.endsMs : trueMs(ending.endsUs) };
     this.#ca = ending?.of === "ca" ? within : usual;

@@ -54,9 +54,17 @@ function givePassphrase({ folder }: TrialServer): string {
 /** The server gets a certificate for 20 days, and no key with which to renew it. */
 async function shortenCertificate(server: TrialServer): Promise<void> {
   const cwd = join(server.dataDir, "tls");
-  const issue = "req -x509 -key key -CA ca -CAkey ca_key -days 20 -subj /CN=north -out cert";
+  // Only `openssl ca` can date a certificate back, and one that is new is not warned of.
+  const settings = "[ca]\ndefault_ca=it\n[it]\ndatabase=index\npolicy=any\nrand_serial=yes\ncopy_extensions=copy\n[any]\nCN=supplied\n";
+  writeFileSync(join(cwd, "conf"), settings);
+  writeFileSync(join(cwd, "index"), "");
   const extensions = "-addext subjectAltName=IP:127.0.0.1,DNS:localhost -addext basicConstraints=CA:FALSE";
-  execFileSync("openssl", `${issue} ${extensions}`.split(" "), { cwd, stdio: "pipe" });
+  const dates = "-startdate 20260101000000Z -days 20";
+  for (const line of [
+    `req -new -key key -subj /CN=north ${extensions} -out request`,
+    `ca -batch -notext -config conf -cert ca -keyfile ca_key -md sha256 -outdir . ${dates} -in request -out cert`,
+  ])
+    execFileSync("openssl", line.split(" "), { cwd, stdio: "pipe" });
   rmSync(join(cwd, "ca_key"));
   await order(server, "license update");
 }

@@ -11,7 +11,7 @@ export interface Validity {
 }
 
 const dayMs = 86_400_000;
-/** A certificate is renewed, or warned of, this long before its end. */
+/** The server renews a certificate this long before its end, and warns of one no earlier. */
 const renewBeforeMs = 30 * dayMs;
 const renewEveryMs = 3_600_000;
 /** The longest that browsers take for a server certificate. */
@@ -65,6 +65,7 @@ export function dateProblem(
     const says = `is not valid until ${wallText(beginsMs)}; ${harm}, unless this clock is wrong`;
     return { result: "failed", title: `${what} is not valid yet`, says };
   }
-  if (endsMs - nowMs > renewBeforeMs) return null;
+  // ACME clients renew when a third of the lifetime is left, so a short certificate is overdue only after that.
+  if (endsMs - nowMs > Math.min(renewBeforeMs, (endsMs - beginsMs) / 4)) return null;
   return { result: "warning", title: `${what} expires soon`, says: `expires at ${wallText(endsMs)}` };
 }
