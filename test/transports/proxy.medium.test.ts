@@ -171,6 +171,8 @@ test("the agent reads what the bootstrap line keeps, after its environment and b
     });
   keep({});
   expect(existsSync(kept)).toBe(false);
+  keep({ ALL_PROXY: "all:3128" });
+  expect(machineSettings([kept])("all_proxy")).toBe("all:3128");
   const proxy = `http://a\\n:$x"'%40#@proxy:3128`;
   keep({ HTTPS_PROXY: proxy });
   writeFileSync(`${kept}.typed`, "\uFEFFexport NO_PROXY = 'a, b' # ours\r\nhttps_proxy=other\r\n");

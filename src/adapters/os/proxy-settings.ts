@@ -1,4 +1,4 @@
-/** Finds the proxy for a URL by `https_proxy`, `http_proxy` and `no_proxy`, in lower or upper case. */
+/** Finds the proxy for a URL by `https_proxy`, `http_proxy`, `all_proxy` and `no_proxy`, in lower or upper case, as curl does. */
 import { BlockList, isIP } from "node:net";
 import { loadText } from "./files.ts";
 
@@ -36,12 +36,15 @@ export function optionalText(file: string): string {
   }
 }
 
-/** The proxy as it is written, with its scheme; null for a direct connection. */
+/** The proxy as it is written, with its scheme and port; null for a direct connection. */
 export function proxyFor(url: URL, settings: Settings): string | null {
-  const proxy = settings(url.protocol === "https:" ? "https_proxy" : "http_proxy")?.trim() ?? "";
+  // `all_proxy` often names a SOCKS proxy, which is meant for other programs.
+  const general = /^\s*socks/iu.test(settings("all_proxy") ?? "") ? "" : settings("all_proxy");
+  const proxy = (settings(url.protocol === "https:" ? "https_proxy" : "http_proxy") ?? general ?? "").trim();
   const exceptions = (settings("no_proxy") ?? "").toLowerCase().split(/[\s,;]+/u);
   if (proxy === "" || exceptions.some((exception) => covers(exception, url))) return null;
-  return proxy.includes("://") ? proxy : `http://${proxy}`;
+  const written = proxy.includes("://") ? proxy : `http://${proxy}`;
+  return written.replace(/^(http:\/\/(?:.*@)?(?:\[[^\]]*\]|[^@:/]+))\/?$/iu, "$1:1080");
 }
 
 /** The host of a URL without the brackets of IPv6. */

@@ -255,7 +255,7 @@ if [ "$service" = yes ]; then
 fi
 if [ "$service" = yes ] && [ "$awaits_token" = yes ]; then
   echo "The service is enabled, and starts once that file is there."
-  [ -z "\${https_proxy:-}\${HTTPS_PROXY:-}" ] || echo "Your proxy was not copied. If the machines need one, write it to ${proxyFile}"
+  [ -z "\${https_proxy:-}\${HTTPS_PROXY:-}\${all_proxy:-}\${ALL_PROXY:-}" ] || echo "Your proxy was not copied. If the machines need one, write it to ${proxyFile}"
 elif [ "$service" = yes ] && systemd_runs; then
   echo "vigo runs as a service. To check it, run systemctl status vigo"
 else

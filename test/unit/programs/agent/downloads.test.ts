@@ -223,3 +223,17 @@ test.for([
   const proxy = proxyFor(new URL(`http://${host}/`), (name) => (name === "no_proxy" ? exceptions : "proxy:3128"));
   expect(proxy).toBe(isDirect ? null : "http://proxy:3128");
 });
+
+test.for([
+  [{ all_proxy: "all:3128" }, "http://all:3128"],
+  [{ all_proxy: "all:3128", https_proxy: "own:80" }, "http://own:80"],
+  [{ all_proxy: "all:3128", https_proxy: "" }, null],
+  [{ all_proxy: "socks5h://all:1080" }, null],
+  [{ https_proxy: "http://me:p:w@own/" }, "http://me:p:w@own:1080"],
+  [{ https_proxy: "me:secret@own:3128" }, "http://me:secret@own:3128"],
+  [{ https_proxy: "[::1]" }, "http://[::1]:1080"],
+  [{ https_proxy: "https://own" }, "https://own"],
+] as const)("with %j the proxy is %s", ([variables, proxy]) => {
+  const settings = new Map<string, string>(Object.entries(variables));
+  expect(proxyFor(new URL("https://example.com/"), (name) => settings.get(name))).toBe(proxy);
+});
