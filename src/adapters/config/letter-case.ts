@@ -1,6 +1,6 @@
 /**
- * The words of settings are taken in any letter case, as in `level: INFO`. The schema says where a value is one of its
- * words. Every other text, such as a path or a claim of a token, stays as it was written.
+ * The words of settings are taken in any letter case, as in `level: INFO`, and their numbers also in quotes, as templates
+ * write them. The schema says where a value is a word or a number. Every other text, such as a path or a claim of a token, stays as it was written.
  */
 import type { z } from "zod";
 
@@ -8,9 +8,14 @@ import type { z } from "zod";
 export function withLowerWords(schema: z.core.$ZodType, value: unknown): unknown {
   const { def } = (schema as z.core.$ZodTypes)._zod;
   if ("innerType" in def) return withLowerWords(def.innerType, value);
-  if (def.type === "union") return def.options.reduce((read: unknown, form) => withLowerWords(form, read), value);
+  if (def.type === "union") {
+    // Where a text is allowed too, as in a claim, digits in quotes are that text.
+    const forms = def.options.filter((form) => form._zod.def.type !== "number");
+    return forms.reduce((read: unknown, form) => withLowerWords(form, read), value);
+  }
   if (typeof value === "string") {
     const word = value.toLowerCase();
+    if (def.type === "number") return /^\d{1,15}$/u.test(value) ? Number(value) : value;
     if (def.type === "enum") return Object.values(def.entries).includes(word) ? word : value;
     if (def.type === "literal") return def.values.includes(word) ? word : value;
     return def.type === "boolean" && (word === "true" || word === "false") ? word === "true" : value;

@@ -10,9 +10,10 @@ export interface BoltSettings {
   readonly hostname?: string | undefined;
 }
 
-/** `text` is a valid server.yaml. The values are not checked. Undefined when a section to change is an alias. */
+/** The values are not checked. Undefined if the text is no YAML, or a section to change is an alias. */
 export function withBoltSettings(text: string, settings: BoltSettings): string | undefined {
   const document = parseDocument(text.replaceAll("\r\n", "\n"));
+  if (document.errors.length > 0) return undefined;
   for (const [section, key, value] of changesOf(settings)) {
     if (value !== undefined && !setValue(document, section, key, value)) return undefined;
   }

@@ -77,7 +77,7 @@ export function addPrepare(spanner: Command, host: CliHost): void {
 }
 
 async function prepare(session: Session, options: PrepareOptions): Promise<void> {
-  const config = localConfig(session.options, session.host);
+  const config = localConfig(session.options, session.host, (text) => withBoltSettings(text, options));
   const running = await runningStatus(session, config);
   const membership = await membershipOf(running, config);
   const inForce = membership?.claim ?? null;

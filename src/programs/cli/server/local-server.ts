@@ -91,12 +91,15 @@ export function requireLocalServer(options: LocalServerOptions, host: CliHost): 
  * The local server's config. Throws `Refused` when it is invalid, when other users could have written it, or when the
  * command is for another server.
  */
-export function localConfig(options: LocalServerOptions, host: CliHost): ServerConfig {
+export function localConfig(options: LocalServerOptions, host: CliHost, mend?: Mend): ServerConfig {
   requireLocalServer(options, host);
-  const server = findLocal(options, host);
+  const server = findLocal(options, host, mend);
   server.requireOwn(ownerOf(adminTokenPath(server.config.dataDir)));
   return server.config;
 }
+
+/** For a command that is about to change server.yaml: the text as it will be, which counts if the present one is refused. */
+type Mend = (text: string) => string | undefined;
 
 interface LocalServer {
   readonly config: ServerConfig;
@@ -110,7 +113,7 @@ interface LocalServer {
 }
 
 /** --data-dir moves all paths there; with --data-dir alone no server.yaml is read. */
-function findLocal(options: LocalServerOptions, host: CliHost): LocalServer {
+function findLocal(options: LocalServerOptions, host: CliHost, mend?: Mend): LocalServer {
   const { dataDir } = options;
   const sources = configSources(options, host);
   const { by, path } = findServerConfig(sources);
@@ -119,7 +122,9 @@ function findLocal(options: LocalServerOptions, host: CliHost): LocalServer {
   // The users who may write the file are determined before it is read, so whoever could replace it in between is among
   // them.
   const writers = isRead ? writersOf(path) : null;
-  const answer = isRead ? loadServerConfig(sources) : readServerConfig("", null, machine);
+  const written = isRead ? loadServerConfig(sources) : readServerConfig("", null, machine);
+  const mended = written.ok || mend === undefined ? written : loadServerConfig({ ...sources, readText: (file) => mend(sources.readText(file) ?? "") });
+  const answer = mended.ok && mended.config.file !== null ? mended : written;
   if (!answer.ok) throw new Refused({ ...refusalOfProblems(answer.problems), next: "vigocli config validate" });
   const isFound = writers !== null && by === "default" && answer.config.file !== null;
   return {

@@ -53,6 +53,16 @@ test("one command licenses a server and sets spanner mode, and a second run chan
   expect(readdirSync(at("data/license"))).toEqual(["authority.pub", "own-east-1.lic"]);
 });
 
+test("an option supplies what server.yaml lacks, and no other mistake is passed over", async () => {
+  const { at, cli, yaml } = await server();
+  writeFileSync(at("server.yaml"), "server: {hostname: 127.0.0.1, data_dir: data}\nspanner: {mode: spanner}\n");
+  expect((await cli(withKey)).err).toContain("CONFIG_INVALID");
+  expect((await cli(`${withKey} --name east`)).code).toBe(0);
+  expect(parse(yaml())).toMatchObject({ spanner: { name: "east", spanner_id: "prod" } });
+  writeFileSync(at("server.yaml"), "server: {");
+  expect((await cli(`${withKey} --name east`)).err).toContain("CONFIG_INVALID");
+});
+
 test("with --data-dir the license is for the certificates there, and the folder in server.yaml is left alone", async () => {
   const { at, cli } = await server();
   renameSync(at("data"), at("moved"));
