@@ -2,7 +2,7 @@
  * The keys in the home of a removed user. The home stays, and the next user with that name or number gets it. So the
  * keys of the policy are removed, and those that others added are moved to where sshd does not look.
  */
-import { lstatSync, renameSync, statfsSync } from "node:fs";
+import { lstatSync, renameSync } from "node:fs";
 import { inTurn } from "./account-tools.ts";
 import type { User } from "./accounts.ts";
 import {
@@ -17,12 +17,10 @@ import {
 import { ok, type CheckResult, type ResourceContext } from "../context.ts";
 import { statusOf, writeEntry } from "../files/entry.ts";
 import { homeStatus } from "./user-home.ts";
+import { isOnNetworkDisk } from "../../../../adapters/os/network-disk.ts";
 import { unlessRefused } from "../../../../adapters/os/refused.ts";
 
 type Holder = Pick<User, "name" | "uid" | "home">;
-
-/** NFS, SMB, CIFS, Ceph and AFS, by their type numbers in statfs(2). */
-const networkDisks: ReadonlySet<number> = new Set([0x6969, 0xfe534d42, 0xff534d42, 0x00c36400, 0x5346414f]);
 
 /** Removes the keys that the policy has put into the user's key files, and leaves all others. */
 export function checkPolicyKeysGone(user: Holder, ctx: ResourceContext): CheckResult {
@@ -56,7 +54,7 @@ export function checkAllKeysGone(user: Holder, ctx: ResourceContext): CheckResul
 function isOnlyHolder(user: Holder, ctx: ResourceContext): boolean {
   const owner = unlessRefused(() => homeStatus(user.home, ctx))?.uid;
   if ((owner !== user.uid && owner !== 0) || isHomeShared(user, ctx)) return false;
-  return !networkDisks.has(unlessRefused(() => statfsSync(user.home).type) ?? 0);
+  return !isOnNetworkDisk(user.home);
 }
 
 function isLink(path: string, { tree }: ResourceContext): boolean {
