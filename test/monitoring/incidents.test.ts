@@ -55,7 +55,8 @@ function givePassphrase({ folder }: TrialServer): string {
 async function shortenCertificate(server: TrialServer): Promise<void> {
   const cwd = join(server.dataDir, "tls");
   // Only `openssl ca` can date a certificate back, and one that is new is not warned of.
-  const settings = "[ca]\ndefault_ca=it\n[it]\ndatabase=index\npolicy=any\nrand_serial=yes\ncopy_extensions=copy\n[any]\nCN=supplied\n";
+  const settings =
+    "[ca]\ndefault_ca=it\n[it]\ndatabase=index\npolicy=any\nrand_serial=yes\ncopy_extensions=copy\n[any]\nCN=supplied\n";
   writeFileSync(join(cwd, "conf"), settings);
   writeFileSync(join(cwd, "index"), "");
   const extensions = "-addext subjectAltName=IP:127.0.0.1,DNS:localhost -addext basicConstraints=CA:FALSE";

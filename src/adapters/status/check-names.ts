@@ -71,7 +71,16 @@ export const boltChecks = [
 export const machineChecks = ["envoy", "hostname"] as const;
 
 /** Only `doctor` makes these, from the files and ports of its own host. */
-type LocalCheck = "config" | "file modes" | "file system" | "tokens" | "stacks" | "sign-in" | "server" | "IPv6" | `port ${number}`;
+type LocalCheck =
+  | "config"
+  | "file modes"
+  | "file system"
+  | "tokens"
+  | "stacks"
+  | "sign-in"
+  | "server"
+  | "IPv6"
+  | `port ${number}`;
 
 export type CheckName =
   | (typeof serverChecks)[number]

@@ -1,12 +1,13 @@
 /**
- * The OpenAPI document. @fastify/swagger describes the routes and their inputs; this file adds the answers of
- * the verbs as components, with their shared parts as components of their own.
+ * The OpenAPI document. @fastify/swagger describes the routes and their inputs; this file adds their answers.
+ * Those of the verbs are components, with their shared parts as components of their own.
  */
 import swagger from "@fastify/swagger";
 import type { FastifyInstance } from "fastify";
 import { jsonSchemaTransform } from "fastify-type-provider-zod";
 import { z } from "zod";
 import { textFieldOf } from "../../adapters/terminal/moments.ts";
+import { otherAnswers, type OtherAnswer } from "./other-answers.ts";
 import { answersOf, type AnswerSchema, type Verb } from "./verb.ts";
 import { verbs } from "./verbs.ts";
 import { refusedSchema } from "./verbs/refusal.ts";
@@ -29,7 +30,9 @@ export async function describeRoutes(app: FastifyInstance, version: string): Pro
 }
 
 interface Document {
-  readonly paths?: Readonly<Record<string, Readonly<Partial<Record<"get" | "post", object>>> | undefined>>;
+  readonly paths?: Readonly<
+    Record<string, Readonly<Partial<Record<"get" | "post", { readonly operationId?: string }>>> | undefined>
+  >;
   readonly components?: object;
 }
 
@@ -43,21 +46,24 @@ function withAnswers<Given extends Document>(document: Given): Given {
     const responses = { 200: jsonResponse("The answer.", answersOf(verb)), default: refusal };
     add(`/api/v1${verb.path}`, verb.method === "GET" ? "get" : "post", { responses });
   }
-  add("/api/v1/join", "post", {
-    requestBody: {
-      required: true,
-      ...frame("A Frame of spanner.proto with the proof of an invite, as a joining server sends it."),
-    },
-    responses: {
-      200: frame("A Frame of spanner.proto: a page of the admission, or the refusal of the invite."),
-      default: refusal,
-    },
-  });
+  for (const [path, operations = {}] of Object.entries(paths))
+    for (const method of ["get", "post"] as const) {
+      const answer = otherAnswers[operations[method]?.operationId ?? ""];
+      if (answer === undefined) continue;
+      const statuses = [200, ...(answer.also ?? [])].map((status) => [status, bodyOf("The answer.", answer)] as const);
+      add(path, method, { responses: { ...Object.fromEntries(statuses), default: refusal } });
+    }
+  const frame = { type: "application/octet-stream", schema: null };
+  const about =
+    "A Frame of spanner.proto with the proof of an invite. The answer is a Frame with a page of the admission, or a refusal.";
+  add("/api/v1/join", "post", { requestBody: { required: true, ...bodyOf(about, frame) } });
   return { ...document, paths, components: { ...document.components, schemas: answerComponents() } };
 }
 
-function frame(description: string): object {
-  return { description, content: { "application/octet-stream": { schema: { type: "string", format: "binary" } } } };
+function bodyOf(description: string, { type, schema }: OtherAnswer): object {
+  const { $schema: _, ...described } =
+    schema === null ? { $schema: "", type: "string", format: "binary" } : z.toJSONSchema(schema, { io: "input" });
+  return { description, content: { [type]: { schema: described } } };
 }
 
 function jsonResponse(description: string, answers: readonly AnswerSchema[]): object {

@@ -197,16 +197,25 @@ function addOpen(app: FastifyInstance, options: Guarded, opens: Credentials): vo
       if (refusal !== null) await sendJson(reply, refusedJson(refusal));
     };
   const open = { security: [] };
-  app.get("/healthz", { schema: { ...open, summary: "Whether the process answers." } }, () => ({ ok: true }));
-  app.get("/readyz", { schema: { ...open, summary: "Whether it may be asked; 503 when not." } }, (_request, reply) => {
-    const { ready, why } = options.ready();
-    return reply.status(ready ? 200 : 503).send({ ready, why });
-  });
-  const metrics = { onRequest: needs("metrics"), schema: { summary: "Metrics as Prometheus reads them." } };
+  app.get("/healthz", { schema: { ...open, operationId: "health", summary: "Whether the process answers." } }, () => ({
+    ok: true,
+  }));
+  app.get(
+    "/readyz",
+    { schema: { ...open, operationId: "readiness", summary: "Whether it may be asked; 503 when not." } },
+    (_request, reply) => {
+      const { ready, why } = options.ready();
+      return reply.status(ready ? 200 : 503).send({ ready, why });
+    },
+  );
+  const metrics = {
+    onRequest: needs("metrics"),
+    schema: { operationId: "metrics", summary: "Metrics as Prometheus reads them." },
+  };
   app.get("/metrics", metrics, async (_request, reply) => {
     return reply.type("text/plain; version=0.0.4").send(await options.metrics());
   });
-  const description = { onRequest: needs("viewer"), schema: { summary: "This description." } };
+  const description = { onRequest: needs("viewer"), schema: { operationId: "openapi", summary: "This description." } };
   app.get("/api/v1/openapi.json", description, () => app.swagger());
 }
 
@@ -219,7 +228,7 @@ function addJoin(app: FastifyInstance, options: AdminServerOptions): void {
     (_, body, done) => done(null, body),
   );
   const summary = "The join port: a frame in, a frame out, as application/octet-stream.";
-  app.post("/api/v1/join", { schema: { security: [], summary } }, async (request, reply) => {
+  app.post("/api/v1/join", { schema: { security: [], operationId: "join-port", summary } }, async (request, reply) => {
     if (!(request.body instanceof Uint8Array)) {
       const message = "A join is a frame of bytes, sent as application/octet-stream.";
       return reply

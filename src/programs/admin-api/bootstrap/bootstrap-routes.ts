@@ -37,7 +37,9 @@ export function addBootstrap(
   refuse: Refuse,
   downloads: Downloads = new Downloads(),
 ): void {
-  const open = (summary: string): { schema: object } => ({ schema: { security: [], summary } });
+  const open = (operationId: string, summary: string): { schema: object } => ({
+    schema: { security: [], operationId, summary },
+  });
   const agents = async (): Promise<readonly AgentFile[]> => {
     const files = await options.agents();
     // Many requests may have waited for the same files. They go on one at a time, so that check-ins get in between.
@@ -48,16 +50,20 @@ export function addBootstrap(
     version: softwareVersion,
     files: (await agents()).map(({ kind, sha256, size }) => ({ kind, path: routeOf(kind), sha256, size })),
   });
-  const script = open("A script for sh that installs the agent and enrolls the machine.");
+  const script = open("bootstrap", "A script for sh that installs the agent and enrolls the machine.");
   app.get("/bootstrap", script, async (request, reply) => {
     const url = urlAskedAt(request.headers.host) ?? options.url();
     const text = bootstrapScript({ url, tlsPin: options.tlsPin(), ...(await manifest()) });
     return reply.type("text/x-shellscript; charset=utf-8").send(text);
   });
-  app.get("/bootstrap/manifest.json", open("The files of the agent that this server has."), manifest);
+  app.get(
+    "/bootstrap/manifest.json",
+    open("bootstrap-manifest", "The files of the agent that this server has."),
+    manifest,
+  );
   for (const kind of agentKinds) {
     app.route({
-      ...open(`The agent${kind === "script" ? "" : ` for ${kind}`}, as a gzipped tar.`),
+      ...open(`bootstrap-${kind}`, `The agent${kind === "script" ? "" : ` for ${kind}`}, as a gzipped tar.`),
       method: ["GET", "HEAD"],
       url: routeOf(kind),
       handler: async (_request, reply) => {

@@ -65,7 +65,11 @@ export class SignInRoutes {
   }
 
   addToApi(app: FastifyInstance): void {
-    const offer = { security: [], summary: "Where a person signs in through the identity provider." };
+    const offer = {
+      security: [],
+      operationId: "sign-in-offer",
+      summary: "Where a person signs in through the identity provider.",
+    };
     app.get(
       signInPaths.offer,
       { schema: offer },
@@ -73,9 +77,17 @@ export class SignInRoutes {
     );
     const summary = "Exchanges a job's identity token, or a code of the sign-in page, for a short-lived bearer token.";
     const exchange = this.#handler(({ body, ip }) => this.#exchange(body as z.output<typeof proof>, ip));
-    app.post(signInPaths.exchange, { schema: { security: [], summary, body: proof } }, exchange);
+    app.post(
+      signInPaths.exchange,
+      { schema: { security: [], operationId: "sign-in-exchange", summary, body: proof } },
+      exchange,
+    );
     const end = this.#handler(({ body, ip }) => this.#end(body as z.output<typeof ending>, ip));
-    app.post(signInPaths.end, { schema: { security: [], summary: "Ends a sign-in by its token.", body: ending } }, end);
+    app.post(
+      signInPaths.end,
+      { schema: { security: [], operationId: "sign-out", summary: "Ends a sign-in by its token.", body: ending } },
+      end,
+    );
   }
 
   /** These two are reached from other sites, so the trip's cookie stands in for the check of the origin. */

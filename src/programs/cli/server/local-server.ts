@@ -123,7 +123,10 @@ function findLocal(options: LocalServerOptions, host: CliHost, mend?: Mend): Loc
   // them.
   const writers = isRead ? writersOf(path) : null;
   const written = isRead ? loadServerConfig(sources) : readServerConfig("", null, machine);
-  const mended = written.ok || mend === undefined ? written : loadServerConfig({ ...sources, readText: (file) => mend(sources.readText(file) ?? "") });
+  const mended =
+    written.ok || mend === undefined
+      ? written
+      : loadServerConfig({ ...sources, readText: (file) => mend(sources.readText(file) ?? "") });
   const answer = mended.ok && mended.config.file !== null ? mended : written;
   if (!answer.ok) throw new Refused({ ...refusalOfProblems(answer.problems), next: "vigocli config validate" });
   const isFound = writers !== null && by === "default" && answer.config.file !== null;

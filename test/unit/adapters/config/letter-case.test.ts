@@ -58,7 +58,8 @@ test("the words of options are taken in any case", async () => {
 });
 
 test("a number in quotes is the number, unless a text is allowed there too", () => {
-  const rule = (id: string): string => `sign_in: {jobs: [{kind: other, issuer: "https://ci.example.com", rules: [{name: a, role: viewer, claims: {sub: x, id: ${id}}}]}]}`;
+  const rule = (id: string): string =>
+    `sign_in: {jobs: [{kind: other, issuer: "https://ci.example.com", rules: [{name: a, role: viewer, claims: {sub: x, id: ${id}}}]}]}`;
   const plain = read(`policy: {keep: 50}\nspanner: {transport: {multicast_port: 1600}}\n${rule('"007"')}`);
   expect(JSON.stringify(plain)).toContain('"007"');
   expect(read(`policy: {keep: "50"}\nspanner: {transport: {multicast_port: '1600'}}\n${rule('"007"')}`)).toEqual(plain);
