@@ -29,9 +29,11 @@ export async function describeRoutes(app: FastifyInstance, version: string): Pro
   });
 }
 
+type Method = "get" | "head" | "post";
+
 interface Document {
   readonly paths?: Readonly<
-    Record<string, Readonly<Partial<Record<"get" | "post", { readonly operationId?: string }>>> | undefined>
+    Record<string, Readonly<Partial<Record<Method, { readonly operationId?: string }>>> | undefined>
   >;
   readonly components?: object;
 }
@@ -39,7 +41,7 @@ interface Document {
 function withAnswers<Given extends Document>(document: Given): Given {
   const refusal = jsonResponse("A refusal with its code.", [refusedSchema]);
   const paths = { ...document.paths };
-  const add = (path: string, method: "get" | "post", fields: object): void => {
+  const add = (path: string, method: Method, fields: object): void => {
     paths[path] = { ...paths[path], [method]: { ...paths[path]?.[method], ...fields } };
   };
   for (const verb of Object.values<Verb>(verbs)) {
@@ -47,11 +49,13 @@ function withAnswers<Given extends Document>(document: Given): Given {
     add(`/api/v1${verb.path}`, verb.method === "GET" ? "get" : "post", { responses });
   }
   for (const [path, operations = {}] of Object.entries(paths))
-    for (const method of ["get", "post"] as const) {
-      const answer = otherAnswers[operations[method]?.operationId ?? ""];
+    for (const method of ["get", "head", "post"] as const) {
+      const id = operations[method]?.operationId ?? "";
+      const answer = otherAnswers[id];
       if (answer === undefined) continue;
       const statuses = [200, ...(answer.also ?? [])].map((status) => [status, bodyOf("The answer.", answer)] as const);
-      add(path, method, { responses: { ...Object.fromEntries(statuses), default: refusal } });
+      const operationId = method === "head" ? `${id}-head` : id;
+      add(path, method, { operationId, responses: { ...Object.fromEntries(statuses), default: refusal } });
     }
   const frame = { type: "application/octet-stream", schema: null };
   const about =

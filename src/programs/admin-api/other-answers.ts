@@ -19,7 +19,7 @@ const agentFile = z.object({ kind: z.enum(agentKinds), path: z.string(), sha256:
 
 export const otherAnswers: Readonly<Record<string, OtherAnswer>> = {
   health: json(z.object({ ok: z.literal(true) })),
-  readiness: { ...json(z.object({ ready: z.boolean(), why: z.string().nullable() })), also: [503] },
+  readiness: { ...json(z.object({ ready: z.boolean(), why: z.string() })), also: [503] },
   metrics: { type: "text/plain", schema: z.string() },
   openapi: json(z.looseObject({ openapi: z.string() })),
   "join-port": bytes("application/octet-stream"),

@@ -102,7 +102,7 @@ async function matching(
   readonly skipped: readonly Skipped[];
   readonly missing: readonly string[];
 }> {
-  const filter = filterOf(seenBefore === null ? options : { ...options, reachability: "offline" });
+  const filter = filterOf(seenBefore === null ? options : { ...options, reachability: ["offline"] });
   const { envoys: found, missing } = await askAllEnvoys(session, { ...filter, sort: "hostname", source: "fanout" });
   const envoys: Removal[] = [];
   const skipped: Skipped[] = [];
