@@ -250,7 +250,7 @@ export class Agents {
     older.end(status.ABORTED, "another stream of this agent stays");
   }
 
-  /** Proves the bolt's key to the agent, once per connection: signs bytes of the TLS session, sent as a header. */
+  /** Proves the bolt's key to an agent or a peer, once per connection: signs bytes of the TLS session, sent as a header. */
   #prove(call: Pick<Unary, "sendMetadata">, remote: string): void {
     const { self } = this.#options;
     const socket = this.#port.connections.takeUnproven(remote);

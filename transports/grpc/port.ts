@@ -204,7 +204,7 @@ export class GrpcPort {
     if (socket.alpnProtocol === bulkProtocol) return this.onBulk(socket, remoteOf(socket));
     const certificate = socket.getPeerX509Certificate();
     const envoy = certificate === undefined ? undefined : envoyOf(certificate);
-    if (envoy !== undefined) this.connections.identify(remoteOf(socket), envoy, socket);
+    this.connections.identify(remoteOf(socket), envoy, socket);
     const side = envoy === undefined || this.#watchedCount >= watchedMax ? this.#others : this.#watched;
     this.connections.expectPingAnswers(remoteOf(socket), side.silentSweeps);
     if (side === this.#watched) {

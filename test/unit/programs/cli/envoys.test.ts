@@ -458,7 +458,7 @@ test("runs are rows, one run is its facts with what became of each resource", as
   expect(out).toMatch(/\nshown: +2 runs\n$/u);
   expect(out).toMatch(/24 h +web-1\.east\.example\.com +4 +converged +1 +0 +east-1 +interval/u);
   const sinceMs = Date.UTC(2026, 2, 2) - 3_600_000;
-  const input = { bolt: null, envoy: "web-1", status: "failed", sinceMs, beforeMs: null, limit: "5", cursor: null };
+  const input = { bolt: null, envoy: "web-1", status: "failed", sinceMs, beforeMs: null, limit: 5, cursor: null };
   expect(asked).toEqual([{ verb: "runs", input }]);
   expect((await runAt("runs list --since yesterday", () => list())).code).toBe(2);
   const of = await runAt("spanner bolt runs west-1 --before 2026-03-01T00:00:00Z -o json", () => list());

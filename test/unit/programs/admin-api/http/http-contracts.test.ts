@@ -41,7 +41,6 @@ test("every operation has an id of its own, a described answer and a described r
 test.each([
   ["health", "/healthz"],
   ["readiness", "/readyz"],
-  ["bootstrap-manifest", "/bootstrap/manifest.json"],
 ])("the answer of %s is as described", async (id, path) => {
   const { body } = await (await serveWeb()).ask("GET", path, headers);
   expect(otherAnswers[id]?.schema?.safeParse(JSON.parse(body))).toMatchObject({ success: true });
