@@ -170,6 +170,7 @@ test("the agent reads what the bootstrap line keeps, after its environment and b
       env: { PATH: process.env["PATH"], ...env },
     });
   keep({});
+  keep({ all_proxy: "socks5://all:1080" });
   expect(existsSync(kept)).toBe(false);
   keep({ ALL_PROXY: "all:3128" });
   expect(machineSettings([kept])("all_proxy")).toBe("all:3128");

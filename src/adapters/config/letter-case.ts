@@ -4,14 +4,14 @@
  */
 import type { z } from "zod";
 
-/** The plain value of a file, with each word as the schema spells it. */
-export function withLowerWords(schema: z.core.$ZodType, value: unknown): unknown {
+/** The plain value of a file, with each word as the schema spells it, and each number as a number. */
+export function inSchemaForm(schema: z.core.$ZodType, value: unknown): unknown {
   const { def } = (schema as z.core.$ZodTypes)._zod;
-  if ("innerType" in def) return withLowerWords(def.innerType, value);
+  if ("innerType" in def) return inSchemaForm(def.innerType, value);
   if (def.type === "union") {
     // Where a text is allowed too, as in a claim, digits in quotes are that text.
     const forms = def.options.filter((form) => form._zod.def.type !== "number");
-    return forms.reduce((read: unknown, form) => withLowerWords(form, read), value);
+    return forms.reduce((read: unknown, form) => inSchemaForm(form, read), value);
   }
   if (typeof value === "string") {
     const word = value.toLowerCase();
@@ -20,12 +20,11 @@ export function withLowerWords(schema: z.core.$ZodType, value: unknown): unknown
     if (def.type === "literal") return def.values.includes(word) ? word : value;
     return def.type === "boolean" && (word === "true" || word === "false") ? word === "true" : value;
   }
-  if (Array.isArray(value))
-    return def.type === "array" ? value.map((item) => withLowerWords(def.element, item)) : value;
+  if (Array.isArray(value)) return def.type === "array" ? value.map((item) => inSchemaForm(def.element, item)) : value;
   if (def.type !== "object" || typeof value !== "object" || value === null) return value;
   const entries = Object.entries(value).map(([key, inner]: [string, unknown]) => {
     const field = Object.hasOwn(def.shape, key) ? def.shape[key] : undefined;
-    return [key, field === undefined ? inner : withLowerWords(field, inner)];
+    return [key, field === undefined ? inner : inSchemaForm(field, inner)];
   });
   return Object.fromEntries(entries);
 }

@@ -33,6 +33,10 @@ export interface Listing<Row> {
   readonly json: (rows: readonly Row[]) => unknown;
   /** The rows are sorted already. */
   readonly isSorted?: boolean;
+  /** The rows have passed --filter already. */
+  readonly isFiltered?: boolean;
+  /** The server has left rows out and gives no way to the rest, so --filter cannot search them. */
+  readonly isCut?: boolean;
   /** Decides whether a watched listing has changed; by default the JSON value without its ages. */
   readonly changeKey?: string;
   /** Lines above the table: [label, text]. */
@@ -54,7 +58,7 @@ export interface Selection {
 
 /** The listing filtered and sorted; `BAD_USAGE` for an unknown field. */
 export function select<Row>(listing: Listing<Row>, { sortBy, filters }: Selection): Outcome<Listing<Row>> {
-  const passes = rowFilter(listing.columns, filters);
+  const passes = rowFilter(listing.columns, listing.isFiltered === true ? [] : filters);
   if (!passes.ok) return passes;
   const rows = listing.rows.filter(passes.value);
   if (sortBy === undefined || listing.isSorted === true) return done({ ...listing, rows });

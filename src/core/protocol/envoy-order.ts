@@ -1,16 +1,10 @@
 /** The order of a list of envoys, which is the same in bolts and in vigocli. */
-import { reachabilities, type FleetRow } from "../fleet-model/fleet-row.ts";
+import { reachabilities, type FleetKey, type FleetRow } from "../fleet-model/fleet-row.ts";
 import { drifts, statuses } from "../fleet-model/run-codec.ts";
 import { compareText } from "../kernel/collections.ts";
 import type { EnvoyPosition, EnvoySort } from "./envoys.ts";
 
 type Sorted = Pick<FleetRow, "status" | "drift" | "reachability" | "policyVersion" | "lastRunMs">;
-
-interface Position {
-  readonly value: number;
-  readonly hostname: string;
-  readonly envoy: string;
-}
 
 /** The number that rows are sorted by before their hostnames. */
 export function sortValueOf(row: Sorted, sort: EnvoySort): number {
@@ -30,11 +24,11 @@ export function sortValueOf(row: Sorted, sort: EnvoySort): number {
   }
 }
 
-export function positionOf(row: FleetRow, sort: EnvoySort): EnvoyPosition {
+export function positionOf(row: Sorted & FleetKey, sort: EnvoySort): EnvoyPosition {
   return { value: sortValueOf(row, sort), hostname: row.hostname, envoy: row.envoy };
 }
 
-export function comparePositions(a: Position, b: Position, descending: boolean): number {
+export function comparePositions(a: EnvoyPosition, b: EnvoyPosition, descending: boolean): number {
   const order = a.value - b.value || compareText(a.hostname, b.hostname) || compareText(a.envoy, b.envoy);
   return descending ? -order : order;
 }

@@ -8,6 +8,8 @@ import type { Session } from "./session.ts";
 export interface PagedList<Page, Row> {
   /** The most rows that the server gives at once. */
   readonly pageMax: number;
+  /** The filters that rows have to pass. */
+  readonly filter: readonly string[];
   readonly ask: (cursor: string | null, limit: number) => Promise<Page>;
   readonly rowsOf: (page: Page) => readonly Row[];
   /** All columns that --filter may name. */
@@ -22,32 +24,33 @@ interface Sourced {
 }
 
 export interface Pages<Page, Row> extends Sourced {
-  /** Each without a row that passes is left out, but for the first. */
+  /** Those after the first that have no match and lack nothing are left out. */
   readonly pages: readonly [Page, ...Page[]];
   readonly rows: readonly Row[];
 }
 
+/** A faulty bolt could go on for ever. */
+const rowsMax = 2_000_000;
+
 /**
  * `limit` may be `Infinity`. The result's `next` is the cursor after its rows, and its `bolts` have the worst source
- * that any page had. Throws `Refused` for an unknown field in --filter, and for a list that runs in a circle.
+ * that any page had. Throws `Refused` for an unknown field in --filter, and for a list that does not end.
  */
 export async function readPages<Page extends Sourced, Row>(
-  session: Session,
   list: PagedList<Page, Row>,
   cursor: string | null,
   limit: number,
 ): Promise<Pages<Page, Row>> {
-  const { filter } = session.options;
   const cursors = new Set<string | null>();
   const rows: Row[] = [];
   const pages: Page[] = [];
   let sources: Sourced = { next: cursor, complete: true, bolts: [] };
   do {
-    if (cursors.has(sources.next))
+    if (cursors.has(sources.next) || rows.length > rowsMax)
       throw new Refused({ code: "ANSWER_INVALID", message: "The server's list does not end." });
     cursors.add(sources.next);
-    const { page, matches } = await readPage(list, filter, sources.next, limit - rows.length);
-    if (pages.length === 0 || matches.length > 0) pages.push(page);
+    const { page, matches } = await readPage(list, sources.next, limit - rows.length);
+    if (pages.length === 0 || matches.length > 0 || !page.complete) pages.push(page);
     rows.push(...matches);
     sources = {
       next: page.next,
@@ -61,19 +64,18 @@ export async function readPages<Page extends Sourced, Row>(
 /** One page with up to `wanted` matches. A cursor marks the end of a page, so one with too many is read again, shorter. */
 async function readPage<Page, Row>(
   list: PagedList<Page, Row>,
-  filter: readonly string[],
   cursor: string | null,
   wanted: number,
-  size: number = filter.length > 0 ? list.pageMax : Math.min(list.pageMax, wanted),
+  size: number = list.filter.length > 0 ? list.pageMax : Math.min(list.pageMax, wanted),
 ): Promise<{ readonly page: Page; readonly matches: readonly Row[] }> {
   const page = await list.ask(cursor, size);
-  const passes = rowFilter(list.columnsOf(page), filter);
+  const passes = rowFilter(list.columnsOf(page), list.filter);
   if (!passes.ok) throw new Refused(passes.refusal);
   const given = list.rowsOf(page);
   const matches = given.filter(passes.value);
   const excess = matches[wanted];
   const shorter = excess === undefined ? size : given.indexOf(excess);
-  return shorter < size ? readPage(list, filter, cursor, wanted, shorter) : { page, matches };
+  return shorter < size ? readPage(list, cursor, wanted, shorter) : { page, matches };
 }
 
 /** A list is live only if all its pages were. */

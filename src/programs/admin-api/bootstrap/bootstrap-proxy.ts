@@ -2,11 +2,13 @@
 
 /** `keep_proxy FILE` writes the proxy variables there, for its owner alone, because they may hold a password. */
 export const proxyFunction = `keep_proxy() {
-  [ -n "\${https_proxy-\${HTTPS_PROXY-\${all_proxy-\${ALL_PROXY-}}}}" ] || return 0
+  general=\${all_proxy-\${ALL_PROXY-}}
+  case "$general" in [Ss][Oo][Cc][Kk][Ss]*) general= ;; esac
+  [ -n "\${https_proxy-\${HTTPS_PROXY-$general}}" ] || return 0
   mkdir -p "\${1%/*}"
   kept=$(mktemp "$1.XXXXXX")
   printf '%s="%s"\\n' https_proxy "\${https_proxy-\${HTTPS_PROXY-}}" http_proxy "\${http_proxy-\${HTTP_PROXY-}}" \\
-    all_proxy "\${all_proxy-\${ALL_PROXY-}}" no_proxy "\${no_proxy-\${NO_PROXY-}}" | grep -v '=""$' >"$kept"
+    all_proxy "$general" no_proxy "\${no_proxy-\${NO_PROXY-}}" | grep -v '=""$' >"$kept"
   mv -f "$kept" "$1"
   echo "The service takes the proxy of this shell from $1."
 }

@@ -17,7 +17,9 @@ import { wallText } from "../../../core/kernel/time.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { envoyWords } from "../../admin-api/words.ts";
 import { attachList, attachShow, missingIn, unanswered, withExample, wideOnly } from "../actions.ts";
-import { comparePositions, sortValueOf } from "../../../core/protocol/envoy-order.ts";
+import type { FleetKey } from "../../../core/fleet-model/fleet-row.ts";
+import { encodeEnvoyCursor } from "../../../core/rooms/query/cursors.ts";
+import { comparePositions, positionOf } from "../../../core/protocol/envoy-order.ts";
 import { envoyPageMax, type EnvoySort } from "../../../core/protocol/envoys.ts";
 import { limitOf, noteMoreRows, readPages, type PagedList, type Pages } from "../pages.ts";
 import { addCount } from "./envoy-count.ts";
@@ -168,6 +170,7 @@ async function showList(session: Session, given: ListOptions): Promise<Listed> {
     nameOf: ({ hostname }) => hostname,
     json: (rows) => ({ envoys: rows, next, complete, vector: first.vector, bolts, lastSeen, roughlySeen }),
     isSorted: true,
+    isFiltered: true,
     footing: [["shown", countLine(envoys.length, next === null)], ...sourceLines(bolts)],
   });
   // `why` is null if a copy was used by choice, and not because its bolt failed to answer.
@@ -185,19 +188,25 @@ async function showList(session: Session, given: ListOptions): Promise<Listed> {
 }
 
 /**
- * The whole list is fetched in the order of hostnames, and sorted here. In any other order, a machine that changes
- * between two pages would be missed or listed twice.
+ * What may take several pages is fetched whole, in the order of hostnames, and sorted here. In any other order, a
+ * machine that changes between two pages would be missed or listed twice.
  */
 async function readEnvoys(session: Session, options: ListOptions): Promise<Pages<Answer<"envoys">, EnvoyJson>> {
   const { all, cursor = null } = options;
-  const limit = options.limit === undefined ? envoyPageMax : limitOf(options.limit);
-  const isWhole = cursor === null && (all || options.limit === undefined);
+  const given = options.limit === undefined ? undefined : limitOf(options.limit);
+  const limit = all ? Infinity : (given ?? (cursor === null ? Infinity : envoyPageMax));
   const { sort, isFalling } = orderOf(session.options.sortBy);
-  const order = { sort: isWhole ? "hostname" : sort, falling: isFalling && !isWhole ? "true" : "false" } as const;
+  const mayTakePages = limit > envoyPageMax || session.options.filter.length > 0;
+  const isSortedHere = cursor === null && sort !== "hostname" && mayTakePages;
+  const order = {
+    sort: isSortedHere ? "hostname" : sort,
+    falling: isFalling && !isSortedHere ? "true" : "false",
+  } as const;
   const input = { ...filterOf(options), ...order, ...sourceOf(options) };
   const list: PagedList<Answer<"envoys">, EnvoyJson> = {
-    pageMax: all ? Math.min(limit, envoyPageMax) : envoyPageMax,
+    pageMax: Math.min((all ? given : undefined) ?? envoyPageMax, envoyPageMax),
     ask: (after, size) => session.ask("envoys", { ...input, cursor: after, limit: String(size) }),
+    filter: session.options.filter,
     rowsOf: ({ envoys }) => envoys,
     columnsOf: ({ lastSeen = {}, roughlySeen }) => [
       ...columnsOf(session, lastSeen, roughlySeen),
@@ -205,15 +214,13 @@ async function readEnvoys(session: Session, options: ListOptions): Promise<Pages
       ...ownNameColumns<EnvoyJson>("any", ({ facts }) => facts),
     ],
   };
-  const read = await readPages(session, list, cursor, all || isWhole ? Infinity : limit);
-  if (!isWhole) return read;
-  const placed = read.rows.map((row) => ({
-    row,
-    hostname: row.hostname,
-    envoy: row.envoy,
-    value: sortValueOf(row, sort),
-  }));
-  return { ...read, rows: placed.sort((a, b) => comparePositions(a, b, isFalling)).map(({ row }) => row) };
+  const read = await readPages(list, cursor, isSortedHere ? Infinity : limit);
+  if (!isSortedHere) return read;
+  const placed = read.rows.map((row) => ({ row, position: positionOf(row as EnvoyJson & FleetKey, sort) }));
+  placed.sort((a, b) => comparePositions(a.position, b.position, isFalling));
+  const position = placed.length > limit ? placed[limit - 1]?.position : undefined;
+  const next = position === undefined ? null : encodeEnvoyCursor({ sort, descending: isFalling, position, silent: [] });
+  return { ...read, rows: placed.slice(0, limit).map(({ row }) => row), next };
 }
 
 function columnsOf(
@@ -378,6 +385,7 @@ function addEnvoysExpected(envoys: Command, host: CliHost): void {
       columns,
       nameOf: ({ hostname }) => hostname,
       json: (shown) => shown,
+      isCut: more,
       whenEmpty: "No envoys are expected.",
     });
     if (rows.some(({ why }) => why === "unconfirmed"))

@@ -6,6 +6,7 @@ import { envoyWords } from "../../admin-api/words.ts";
 import { envoyPageMax } from "../../../core/protocol/envoys.ts";
 import { commaSeparated } from "../../../adapters/input/command-line.ts";
 import { missingIn } from "../actions.ts";
+import { readPages, type PagedList } from "../pages.ts";
 import { factOption, factsHelp } from "./envoy-facts.ts";
 import { badUsage, type Answer, type Session } from "../session.ts";
 import { globOfToken } from "../../../core/pattern/ephemeral.ts";
@@ -113,22 +114,18 @@ export function isFiltered(options: FilterOptions): boolean {
   return Object.values(filterOf(options)).some((value) => value !== null);
 }
 
-/** The most pages that are fetched, a million envoys, because a faulty bolt could go on for ever. */
-export const pagesMax = 2_000;
-
 /** The matching envoys of all pages, and the names of the bolts that did not answer for some page. */
 export async function askAllEnvoys(
   session: Session,
   input: Omit<VerbInput<"envoys">, "cursor" | "limit">,
 ): Promise<{ readonly envoys: readonly EnvoyJson[]; readonly missing: readonly string[] }> {
-  const envoys: EnvoyJson[] = [];
-  const missing = new Set<string>();
-  let cursor: string | null = null;
-  for (let pages = 0; pages === 0 || (cursor !== null && pages < pagesMax); pages++) {
-    const page: Answer<"envoys"> = await session.ask("envoys", { ...input, limit: String(envoyPageMax), cursor });
-    envoys.push(...page.envoys);
-    for (const name of missingIn(page)) missing.add(name);
-    cursor = page.next;
-  }
-  return { envoys, missing: [...missing] };
+  const list: PagedList<Answer<"envoys">, EnvoyJson> = {
+    pageMax: envoyPageMax,
+    ask: (cursor, limit) => session.ask("envoys", { ...input, limit: String(limit), cursor }),
+    filter: [],
+    rowsOf: ({ envoys }) => envoys,
+    columnsOf: () => [],
+  };
+  const { rows, ...sources } = await readPages(list, null, Infinity);
+  return { envoys: rows, missing: missingIn(sources) };
 }

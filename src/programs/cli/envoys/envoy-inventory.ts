@@ -15,7 +15,10 @@ import { attach, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { badUsage, type Answer, type Session } from "../session.ts";
 import { factOption, factsHelp } from "./envoy-facts.ts";
-import { conditionOptions, filterOf, pagesMax, type FilterOptions } from "./envoy-filter.ts";
+import { conditionOptions, filterOf, type FilterOptions } from "./envoy-filter.ts";
+
+/** A million machines. A faulty bolt could go on for ever. */
+const pagesMax = 2_000;
 
 type ByName<Value> = Readonly<Record<string, Value>>;
 type Variables = ByName<string | number | boolean | readonly string[]>;

@@ -179,6 +179,7 @@ function addList(group: Command, host: CliHost): void {
       columns: tokenColumns(missing),
       nameOf: ({ id }) => id,
       json: (rows) => rows,
+      isCut: more,
       whenEmpty: "No enrollment tokens were found.",
     });
     for (const note of [...tokenNotes(answer), ...usedNotes(vouchers)]) session.note(note);

@@ -138,10 +138,11 @@ function addList(command: Command, verb: ListVerb, host: CliHost): void {
     const list: PagedList<Answer<"events">, EntryJson> = {
       pageMax,
       ask: (after, size) => read({ cursor: after, limit: size }),
+      filter: session.options.filter,
       rowsOf: ({ entries }) => entries,
       columnsOf: () => columns,
     };
-    const { pages, rows: entries, ...sources } = await readPages(session, list, cursor, limitOf(limit));
+    const { pages, rows: entries, ...sources } = await readPages(list, cursor, limitOf(limit));
     const first = { ...pages[0], ...sources, entries };
     // An empty list may come from a misspelled --verb or --result, which is then refused.
     if (first.entries.length === 0) requireKnownWords(filter);

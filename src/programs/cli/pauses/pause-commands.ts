@@ -191,7 +191,14 @@ async function showList(session: Session, of: "freeze" | "hold"): Promise<void> 
   const { pauses, more } = await session.ask("pauses", {});
   const rows = pauses.filter(({ kind }) => (kind === "freeze") === (of === "freeze"));
   const nameOf = ({ id, machines }: PauseJson): string => (of === "freeze" ? id : machines);
-  session.show({ rows, columns: columns[of], nameOf, json: (shown) => shown, whenEmpty: `No ${of} is in force.` });
+  session.show({
+    rows,
+    columns: columns[of],
+    nameOf,
+    json: (shown) => shown,
+    isCut: more > 0 && of === "hold",
+    whenEmpty: `No ${of} is in force.`,
+  });
   for (const { id, lack } of rows) if (lack !== undefined) session.note(`Under the freeze ${id}, ${lackText(lack)}.`);
   if (more > 0 && of === "hold") session.note(`${more} more are not listed; vigocli envoys list marks them.`);
 }

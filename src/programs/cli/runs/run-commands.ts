@@ -90,16 +90,18 @@ async function showRuns(session: Session, options: ListOptions): Promise<void> {
   const list: PagedList<Answer<"runs">, RunJson> = {
     pageMax: runPageMax,
     ask: (after, size) => askByStatus((more) => ask({ ...more, cursor: after }), statuses, size),
+    filter: session.options.filter,
     rowsOf: ({ runs }) => runs,
     columnsOf: () => [...runColumns, ...ownNameColumns<RunJson>("any", ({ own }) => own)],
   };
-  const { pages, rows: runs, next, complete, bolts } = await readPages(session, list, cursor ?? null, limitOf(limit));
-  const { gaps } = pages.find((page) => page.gaps !== undefined) ?? {};
+  const { pages, rows: runs, next, complete, bolts } = await readPages(list, cursor ?? null, limitOf(limit));
+  const gaps = pages.some((page) => page.gaps !== undefined) ? pages.flatMap((page) => page.gaps ?? []) : undefined;
   session.show({
     rows: runs,
     // Without headers, scripts find columns by their position.
     columns: [...runColumns, ...ownNameColumns(session.options.headers ? runs : [], ({ own }) => own)],
     nameOf: nameOfRun,
+    isFiltered: true,
     json: (rows) => ({ runs: rows, next, gaps, complete, bolts }),
     footing: [["shown", countLine(runs.length, next === null, "run")], ...sourceLines(bolts, "runs")],
   });

@@ -101,6 +101,7 @@ async function showFailures(session: Session): Promise<void> {
     nameOf: ({ resource }) => resource ?? "",
     json: (rows) => ({ failures: rows, failedAndGone, failing, more, complete, bolts }),
     isSorted: true,
+    isCut: more,
     heading: [["failing", countText(failing, "envoy")], ...(failedAndGone ?? []).map(goneLine)],
     footing: sourceLines(bolts, "runs"),
   });
@@ -123,10 +124,11 @@ async function showFailing(session: Session, options: FailingOptions): Promise<v
   const list: PagedList<Answer<"run-failing">, Failing> = {
     pageMax: failureRowsMax,
     ask: (after, size) => session.ask("run-failing", { resource, since, limit: size, cursor: after }),
+    filter: session.options.filter,
     rowsOf: ({ envoys }) => envoys,
     columnsOf: () => failingColumns,
   };
-  const { pages, rows: envoys, next, complete, bolts } = await readPages(session, list, cursor, limitOf(limit));
+  const { pages, rows: envoys, next, complete, bolts } = await readPages(list, cursor, limitOf(limit));
   const [{ total, publish }] = pages;
   const more = pages.some((page) => page.more);
   const heading: HeadingLine[] = [["failing", countText(total, "envoy")]];

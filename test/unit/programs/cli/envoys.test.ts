@@ -14,6 +14,7 @@ import type { RunReport } from "../../../../src/core/protocol/runs.ts";
 import type { EnvoyReport, EnvoySource } from "../../../../src/core/protocol/envoys.ts";
 import { signEnrollmentToken } from "../../../../src/core/wire/statements.ts";
 import { encodeToken } from "../../../../src/core/wire/token-text.ts";
+import { decodeEnvoyCursor } from "../../../../src/core/rooms/query/cursors.ts";
 import { HarnessApi } from "../../../support/harness-api.ts";
 import { Harness } from "../../../support/harness.ts";
 import {
@@ -403,6 +404,19 @@ test("a whole list is fetched by hostname, which no run changes, and is sorted a
   const times = (JSON.parse(out) as { envoys: EnvoyJson[] }).envoys.map(({ lastRunMs }) => lastRunMs);
   expect(times).toEqual(Array.from({ length: 1_201 }, (_, at) => 1_200 - at));
   expect(asked).toMatchObject(Array.from({ length: 3 }, () => ({ input: { sort: "hostname", falling: "false" } })));
+});
+
+test("a sorted part that takes several pages is cut from the whole list, and has a cursor in its order", async () => {
+  const { out, asked } = await runAt("envoys list --sort-by -last-run --limit 600 -o json", fleetOf(1_201));
+  const { envoys: found, next } = JSON.parse(out) as { envoys: EnvoyJson[]; next: string };
+  expect([found.length, found.at(-1)?.lastRunMs, asked.length]).toEqual([600, 601, 3]);
+  expect(decodeEnvoyCursor(next)).toMatchObject({ sort: "last-run", descending: true, position: { value: 601 } });
+});
+
+test("--filter takes a column that no match shows, and fails where it cannot search all of a list", async () => {
+  expect(await namesOf("--filter nodename=nobody")).toEqual([]);
+  const cut = (): AnswerJson => json({ type: "expected", envoys: [], more: true, missing: [] });
+  expect((await runAt("envoys expected --filter hostname=web", cut)).code).toBe(3);
 });
 
 test("a list whose pages run in a circle fails", async () => {
