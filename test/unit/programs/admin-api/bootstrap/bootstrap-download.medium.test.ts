@@ -153,18 +153,18 @@ test("an address has all places only until another asks, and then its share", as
 test("a machine gets the script if its Node will do, else the file for its processor", async () => {
   const files = agentKinds.map((kind) => agentOf(kind));
   const { at, give, run } = await site(files);
-  expect(await run()).toContain("linux-x64 enrol");
+  expect(await run()).toContain("linux-x64 enroll");
   symlinkSync(process.execPath, at("bin/node"));
-  expect(await run()).toContain("linux-x64 enrol");
+  expect(await run()).toContain("linux-x64 enroll");
   rmSync(at("opt"), { recursive: true });
-  expect(await run()).toContain("script enrol");
+  expect(await run()).toContain("script enroll");
   rmSync(at("bin/node"));
   give("node", '[ "$1" = --version ] && echo v18.0.0');
   give("uname", "echo Linux aarch64");
   expect(await run(["--runtime", "node"])).toBe(
     "bootstrap: node 20.19, 22.13, 24 or a later release of those is needed; this is v18.0.0\n",
   );
-  expect(await run()).toContain("linux-arm64 enrol");
+  expect(await run()).toContain("linux-arm64 enroll");
   files.pop();
   expect(await run()).toContain(`copy ${agentFileName(softwareVersion, "linux-arm64")} of the release`);
   give("uname", "echo Linux riscv64");
@@ -191,7 +191,7 @@ test("a Node outside of engines is taken only where it works and there is no oth
 });
 
 test("the line ends with 0 only when the machine is enrolled", async () => {
-  const files = [agentOf("linux-x64", '[ "$1" != enrol ] || exit 5')];
+  const files = [agentOf("linux-x64", '[ "$1" != enroll ] || exit 5')];
   const { app, at, give, runLine, url } = await site(files);
   expect(await runLine()).toBe(5);
   files[0] = agentOf("linux-x64");
@@ -214,7 +214,7 @@ test("a curl that shows no headers of a refusal waits at a busy server too", asy
   const other = downloads.open(agent, whole, nat);
   const { give, run } = await site([agent], downloads, () => other?.destroy());
   give("curl", 'said=$(/usr/bin/curl "$@"); code=$?; echo "$said" | grep -v retry-after; exit $code');
-  expect(await run()).toMatch(/linux-x64 enrol.*busy; going on in 1\d s/su);
+  expect(await run()).toMatch(/linux-x64 enroll.*busy; going on in 1\d s/su);
 });
 
 test("the script comes back when it is told to, and goes on where a download broke off", async () => {
@@ -225,7 +225,7 @@ test("the script comes back when it is told to, and goes on where a download bro
   const downloads = new Downloads({ atOnce: 1, stallMs: 600_000 });
   const other = downloads.open(agent, whole, nat);
   const { run } = await site([{ ...agent, read }], downloads, () => other?.destroy());
-  expect(await run()).toMatch(/linux-x64 enrol.*busy; going on in 1\d s.*going on in 1 s/su);
+  expect(await run()).toMatch(/linux-x64 enroll.*busy; going on in 1\d s.*going on in 1 s/su);
   expect(asked.lastIndexOf(0)).toBe(0);
 });
 
@@ -235,7 +235,7 @@ test("what an earlier run left is completed, or fetched anew when it is damaged"
   for (const left of [await agent.read(0, 100), await agent.read(0, agent.size), Buffer.alloc(100)]) {
     mkdirSync(at("opt/vigo/releases"), { recursive: true });
     writeFileSync(at(`opt/vigo/releases/.${agent.sha256}.part`), left);
-    expect(await run()).toContain("linux-x64 enrol");
+    expect(await run()).toContain("linux-x64 enroll");
     expect(readdirSync(at("opt/vigo/releases"))).toEqual([agent.sha256]);
     rmSync(at("opt"), { recursive: true });
   }
@@ -262,12 +262,12 @@ test("PK-6 half a release is neither trusted nor left under its digest", async (
   const { at, give, run } = await site(files);
   const release = at(`opt/vigo/releases/${first.sha256}`);
   mkdirSync(release, { recursive: true });
-  expect(await run()).toContain("linux-x64 enrol");
+  expect(await run()).toContain("linux-x64 enroll");
   files[0] = agentOf("linux-x64");
   await run();
   files[0] = agentOf("linux-x64");
   give("rm", '[ ! -f "$2/vigo" ] || { /usr/bin/rm "$2/LICENSES"; exit 1; }; exec /usr/bin/rm "$@"');
-  expect(await run()).not.toContain("enrol");
+  expect(await run()).not.toContain("enroll");
   expect(existsSync(release)).toBe(false);
 });
 
