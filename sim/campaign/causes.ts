@@ -6,6 +6,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import type { GeneratedScenario } from "../fuzz/generated-scenario.ts";
+import { todaysWord } from "../scenario/spellings.ts";
 
 const seedsKept = 20;
 
@@ -13,7 +14,7 @@ export const causeSchema = z.object({
   /** The oracle and its sentence, without names and numbers. */
   key: z.string(),
   /** The kinds of events in the shrunk scenario. */
-  needs: z.array(z.string()),
+  needs: z.array(z.string().transform((kind) => todaysWord("step", kind))),
   message: z.string(),
   /** The shrunk scenario: the name of its file, and its text. */
   file: z.string().regex(/^[a-z0-9-]{1,80}\.yaml$/u),

@@ -2,7 +2,6 @@
 import { statSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { InvalidArgumentError, Option, type Command } from "commander";
-import { parse } from "yaml";
 import { problemText, warningText, type Problem } from "../../src/adapters/yaml/problem.ts";
 import { durationText } from "../../src/adapters/yaml/units.ts";
 import { refused, done, type Outcome } from "../../src/core/kernel/refusal.ts";
@@ -24,7 +23,7 @@ import { notesOnCases, rehearsalText } from "../rehearsal/text.ts";
 import { agentsStartedBy } from "../scenario/bounds.ts";
 import { readFolder } from "../scenario/folders.ts";
 import { Hostnames } from "../scenario/hostnames.ts";
-import { boltNames } from "../scenario/load.ts";
+import { boltNames, scenarioContent } from "../scenario/load.ts";
 import { harmKinds, type HarmKind } from "../world/harms.ts";
 import { refuse } from "../host/failures.ts";
 import { openScenarios } from "../host/files.ts";
@@ -146,7 +145,7 @@ function stageOf(file: string, { stacks, base, after, envoys, seed }: RehearseOp
   return {
     file: resolve(file),
     // The file has just been loaded, so it has steps.
-    written: parse(files[0]?.text ?? "") as Stage["written"],
+    written: scenarioContent(files[0]?.text ?? "") as Stage["written"],
     spanner,
     stacks: resolve(stacks),
     base: base === undefined ? undefined : resolve(base),

@@ -1,4 +1,4 @@
-/** For 0.6.0, which saved failures and shards with other words: translates them when a file is loaded. */
+/** Failures, shards and links that 0.6.0 or an earlier release saved have other words. They are translated on loading. */
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -10,7 +10,7 @@ const spellings = {
   answer: { licence: "license", voucher: "token-created", vouchers: "token-list", "voucher-revoked": "token-revoked" },
 };
 
-function todaysWord<Word>(kind: keyof typeof spellings, word: Word): Word | string {
+export function todaysWord<Word>(kind: keyof typeof spellings, word: Word): Word | string {
   return Object.entries<string>(spellings[kind]).find(([older]) => older === word)?.[1] ?? word;
 }
 

@@ -141,6 +141,14 @@ test("BK-7 data gives way only with --replace, and an interrupted restore is rep
   expect(readFileSync(join(east.dataDir, "stacks/files/motd"), "utf8")).toBe("from east");
 });
 
+test("a restore sets a damaged server.yaml aside as it is", async () => {
+  const { configFile, dataDir } = server("east");
+  const damaged = Buffer.from([0, 0, 0xe9, 0]);
+  writeFileSync(configFile, damaged);
+  const { keptIn } = (await done(`restore two --replace --yes --data-dir ${dataDir}`)) as { keptIn: string };
+  expect(readFileSync(join(keptIn, "server.yaml"))).toEqual(damaged);
+});
+
 test("a timer's backups are kept by number, and the server knows how each ended, running or stopped", async () => {
   const west = server("west");
   const check = async (): Promise<string> => /^backup +(.*)$/mu.exec((await cli(west, ["doctor"])).out)?.[1] ?? "";

@@ -44,8 +44,9 @@ export async function answersTo(site: Site, questions: readonly string[]): Promi
   const answers: Record<string, unknown> = {};
   for (const question of questions) {
     const [at, path = ""] = question.split(" ");
-    const answer = Object.entries((await site.get<object>(at as ServerName, path)) ?? {});
-    answers[question] = Object.fromEntries(answer.filter(([key]) => !passing.has(key)));
+    const answer = await site.get<object>(at as ServerName, path);
+    if (answer !== undefined)
+      answers[question] = Object.fromEntries(Object.entries(answer).filter(([key]) => !passing.has(key)));
   }
   return answers;
 }

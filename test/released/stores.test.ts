@@ -61,8 +61,8 @@ async function expectAccessHolds(site: Site): Promise<void> {
 async function expectRefusalsHold(site: Site): Promise<void> {
   const removed = ["gone.east", "banned"].filter((name) => existsSync(site.path(`machines/${name}`)));
   for (const name of removed) await expect(site.vigo(name)).rejects.toThrow("ENVOY_REMOVED");
-  await expect(enroll(site, "late.east", "revoked")).rejects.toThrow("revoked");
-  await expect(enroll(site, "late.east", "spent")).rejects.toThrow("spent");
+  await expect(enroll(site, "late.east", "revoked")).rejects.toThrow(/VOUCHER_REFUSED.*rejected: [^.]*revoked/su);
+  await expect(enroll(site, "late.east", "spent")).rejects.toThrow(/VOUCHER_REFUSED.*rejected: [^.]*spent/su);
 }
 
 /** The oldest version is rendered again, and its file fetched. */

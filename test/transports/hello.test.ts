@@ -159,7 +159,8 @@ test("TR-2 a server with a foreign certificate gets no hello", async () => {
 });
 
 test("TR-2 two bolts that both have new TLS keys link by the proof of their own keys", async () => {
-  const [east, west] = [await PeerEnd.open(), await PeerEnd.open()];
+  const east = await PeerEnd.open();
+  const west = await PeerEnd.open();
   const { pin } = await newTls();
   const outdated = { tlsPin: pin, caCertificate: new Uint8Array(0) };
   east.keep([{ ...west.address(), ...outdated }]);
@@ -169,7 +170,9 @@ test("TR-2 two bolts that both have new TLS keys link by the proof of their own 
 });
 
 test("TR-2 T8 the proof of another bolt does not stand in for the pin", async () => {
-  const [east, west, north] = [await PeerEnd.open(), await PeerEnd.open(), await PeerEnd.open()];
+  const east = await PeerEnd.open();
+  const west = await PeerEnd.open();
+  const north = await PeerEnd.open();
   north.keep([]);
   east.keep([{ ...west.address(), grpc: north.address().grpc }]);
   // After a hello, it would say that another bolt answers there.

@@ -2,31 +2,14 @@
  * Scans one bolt's fleet for one page: the rows that match the filter, in order, after the previous page. A scan pauses
  * when it has used up the work budget of one step and resumes there later, so that no query blocks a bolt (QU-4).
  */
-import { compareText } from "../../kernel/collections.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import { matches as matchesPattern, parsePattern } from "../../pattern/glob.ts";
 import type { Routing } from "../../roster/routing.ts";
-import {
-  compareKeys,
-  isServedRow,
-  reachabilities,
-  rowSize,
-  type FleetKey,
-  type FleetRow,
-} from "../../fleet-model/fleet-row.ts";
+import { compareKeys, isServedRow, rowSize, type FleetKey, type FleetRow } from "../../fleet-model/fleet-row.ts";
 import { PolicyStates } from "../../fleet-model/policy-state.ts";
 import { misplaced } from "../../fleet-model/record.ts";
 import type { Chunk, FleetTree } from "../../fleet-model/fleet-tree.ts";
-import { drifts, statuses } from "../../fleet-model/run-codec.ts";
-import {
-  isAmong,
-  takenOutMax,
-  type EnvoyPage,
-  type EnvoyFilter,
-  type EnvoyPosition,
-  type EnvoyQuery,
-  type EnvoySort,
-} from "../../protocol/envoys.ts";
+import { isAmong, takenOutMax, type EnvoyPage, type EnvoyFilter, type EnvoyQuery } from "../../protocol/envoys.ts";
 import { comparePositions, positionOf, sortValueOf } from "../../protocol/envoy-order.ts";
 import { fleetLimits } from "../../protocol/fleet.ts";
 import { invariant } from "../../kernel/assert.ts";

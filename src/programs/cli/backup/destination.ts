@@ -13,7 +13,7 @@ import { findUser, type User } from "../../../adapters/os/group-members.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { refusalOfProblems } from "../../../adapters/yaml/problem.ts";
 import { quoted } from "../../../core/kernel/text.ts";
-import { configSources, localConfig } from "../server/local-server.ts";
+import { configLimitBytes, configSources, localConfig } from "../server/local-server.ts";
 import { badUsage, type Session } from "../session.ts";
 import type { PassphraseOptions } from "./backup-file.ts";
 
@@ -43,7 +43,8 @@ export function destinationOf(session: Session, manifest: Manifest, options: Res
   const found = findServerConfig(sources);
   const named = global.dataDir === undefined ? undefined : resolve(host.workingFolder, global.dataDir);
   const configFile = named !== undefined && found.by === "default" ? join(named, "server.yaml") : found.path;
-  const oldText = sources.readText(configFile);
+  // A file that is replaced may be damaged.
+  const oldText = options.keepConfig ? sources.readText(configFile) : loadText(configFile, configLimitBytes);
   const given = options.keepConfig ? oldText : manifest.config;
   if (given === undefined) throw badUsage("There is no server.yaml to keep.", configFile, "name it with --config");
   const read = (text: string): ServerConfig => {

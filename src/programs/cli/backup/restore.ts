@@ -269,7 +269,7 @@ function putInPlace(unpacked: string, { config, configFile, oldText, text, owner
     if (oldText === text) return;
     if (oldText !== undefined) {
       makeFolder(aside, secretFolderMode);
-      saveFile(join(aside, "server.yaml"), Buffer.from(oldText), openFileMode);
+      saveFile(join(aside, "server.yaml"), readFileSync(configFile), openFileMode);
     }
     makeFolder(dirname(configFile), openFolderMode);
     saveFile(configFile, Buffer.from(text), openFileMode);

@@ -130,7 +130,7 @@ function listOptions(command: Command): Command {
     )
     .option("--limit <count>", "only the first so many; with --cursor 500 unless given")
     .option("--cursor <cursor>", "go on after an earlier page: its `next` in -o json")
-    .option("--all", "all rows, also after --cursor", false)
+    .option("--all", "all rows, also after --cursor; --limit is then the size of a page", false)
     .addHelpText("after", `\n--sort-by takes: ${envoyWords.sort.join(", ")}`);
   return sourceOptions(command);
 }

@@ -20,7 +20,6 @@ export async function publishedCheckout(session: Session, { stacks }: PublishOpt
       ? checkoutOf(host, join(localConfig(options, host).dataDir, "stacks"))
       : { why: "it is the server's own stacks/", next: "name your checkout with --stacks DIR", isInGit: false };
   const matters = [own, servers].some((one) => one instanceof Checkout || one.isInGit);
-  // The earliest release does not know this request.
   const authors = matters ? await session.ask("authors", {}).catch(refusalIn) : null;
   return authors !== null && "isOn" in authors && authors.isOn ? own : servers;
 }

@@ -8,6 +8,8 @@ import type { VerbInput } from "../../admin-api/verbs.ts";
 import { envoyWords } from "../../admin-api/words.ts";
 import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { compareText } from "../../../core/kernel/collections.ts";
+import type { RunPosition } from "../../../core/fleet-model/run.ts";
+import { encodeRunCursor } from "../../../core/rooms/query/cursors.ts";
 import { runPageMax } from "../../../core/protocol/durable.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";
@@ -129,7 +131,13 @@ async function askByStatus(
   const end = all.findIndex(({ next }) => next !== null);
   const { complete, bolts } = parts.reduce((worst, part) => (worst.complete ? part : worst));
   const runs = (end < 0 ? all : all.slice(0, end + 1)).map(({ run }) => run);
-  return { runs, next: all[end]?.next ?? null, complete, bolts };
+  // Each status has a share of at least one, so there may be too many.
+  const last = runs.length > limit ? runs[limit - 1] : undefined;
+  const next =
+    last === undefined
+      ? (all[end]?.next ?? null)
+      : encodeRunCursor({ after: last as RunJson & RunPosition, silent: [] });
+  return { runs: runs.slice(0, limit), next, complete, bolts };
 }
 
 /** Asks for the runs of one envoy. An unknown name is refused, because an empty list would read as good news. */

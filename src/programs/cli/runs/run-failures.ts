@@ -138,6 +138,7 @@ async function showFailing(session: Session, options: FailingOptions): Promise<v
     columns: failingColumns,
     nameOf: ({ hostname }) => hostname,
     json: (rows) => ({ envoys: rows, total, publish, next, more, complete, bolts }),
+    isCut: more,
     heading,
     footing: sourceLines(bolts, "runs"),
   });

@@ -32,7 +32,7 @@ export interface LocalServerOptions {
   readonly dataDir?: string | undefined;
 }
 
-const configLimitBytes = 1_024 * 1_024;
+export const configLimitBytes = 1_024 * 1_024;
 const pemLimitBytes = 256 * 1_024;
 
 /** The sources for finding server.yaml. */

@@ -134,6 +134,15 @@ test("runs failing shows since when and why each envoy fails, and runs trend nam
   expect(shown.code).toBe(3);
 });
 
+test("two statuses give no more runs than --limit", async () => {
+  const runs = [runReport(1, { startedMs: 1 }), runReport(2, { startedMs: 2 })];
+  const { out, err } = await runAt("runs list --status failed --status degraded --limit 1 -o json", () =>
+    json({ type: "runs", complete: true, bolts: [live], runs: runs.splice(0, 1), next: null }),
+  );
+  expect(err).toContain("more rows");
+  expect(JSON.parse(out)).toMatchObject({ runs: [{ number: 2 }], next: expect.any(String) as string });
+});
+
 test("runs of two statuses share the limit, missing runs are named, and a program's output keeps its lines", async () => {
   const page = { type: "runs", complete: true, bolts: [live] } as const;
   const at = (number: number): RunReport => runReport(number, { startedMs: number });
