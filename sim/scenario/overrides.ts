@@ -14,6 +14,7 @@ import { closestWord } from "../../src/core/kernel/text.ts";
 import { faultSchema } from "./fault-forms.ts";
 import { scenarioSchema } from "./grammar.ts";
 import { loadScenarioContent, type LoadedScenario } from "./load.ts";
+import { todaysWord } from "./spellings.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 export type Overridden = Extract<LoadedScenario, { ok: true }> & { readonly content: object };
@@ -91,7 +92,8 @@ function pathsOf(content: Fields, name: string): readonly Path[] | Refusal {
   if (name === "bolts") return [["bolts", "count"]];
   if (Object.hasOwn(scenarioSchema.shape, first)) return [typed];
   const events = content["steps"] as readonly Fields[];
-  const isMeant = ({ id, fault, do: verb }: Fields): boolean => id === first || fault === first || verb === first;
+  const isMeant = ({ id, fault, do: verb }: Fields): boolean =>
+    id === first || fault === first || verb === todaysWord("step", first);
   const places = events.flatMap((event, at) => (isMeant(event) ? at : []));
   const section = Object.entries(sections).find(([, shape]) => Object.hasOwn(shape, first))?.[0];
   // `speed` is a setting, and `speed.by` would be a field of a fault with that name.

@@ -17,7 +17,7 @@ export const earlierReleases = {
   "0.5.0": { commit: "1432e582", version: "0.5.0+20270104040008" },
 } as const satisfies Record<EarlierName, object>;
 
-const error = `This build runs beside ${earlierNames.join(" and ")} only. To play a scenario with 0.1.0 to 0.4.0, check out the commit d5350c2a.`;
+const error = `This build runs beside ${earlierNames.join(" and ")} only. To play a scenario with 0.1.0 (ab8d57b0) to 0.4.0, check out the commit d5350c2a.`;
 
 export const releaseField = z.enum([...earlierNames, "current"], { error });
 export const earlierField = z.enum(earlierNames, { error });

@@ -82,8 +82,10 @@ export class StacksFiles {
   #withSource(file: ResourceOf<"file" | "apt_repository">, source: FileSource): Resource | Complaint {
     if (file.kind !== "file" || file.template === undefined) return { ...file, source };
     const most = resourceLimits.contentBytes;
-    const refusal = { message: `A template is text in UTF-8 of at most ${most} bytes; leave \`template\` out.` };
-    if (source.size > most) return refusal;
+    if (source.size > most) return { message: `A template has at most ${most} bytes; leave \`template\` out.` };
+    const refusal = {
+      message: "This template is not UTF-8; save it as UTF-8. If it is no text, leave `template` out.",
+    };
     const content =
       this.#templates.get(source.path) ??
       this.#withFile(source.path, (descriptor) => {

@@ -59,3 +59,8 @@ test("a server that is named all is still admitted alone", () => {
   const text = "name: x\nbolts: {count: 3, also: all}\nsteps: [{at: 1s, do: admit, bolts: all, by: b1}]";
   expect(loadScenario(text, "x.yaml")).toMatchObject({ scenario: { steps: [{ bolts: ["all"] }] } });
 });
+
+test("the line that 0.6.0 printed to play a run again still names its step", () => {
+  const saved = scenarioContent("name: a\nbolts: {count: 1}\nsteps: [{at: 1s, do: enrol, on: b1, hostname: 'a{n}'}]");
+  expect(overridden(saved, "a.yaml", ["enrol.envoys=2"])).toMatchObject({ scenario: { steps: [{ envoys: 2 }] } });
+});

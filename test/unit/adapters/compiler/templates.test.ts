@@ -130,6 +130,6 @@ test("a source may be a template, and its mistakes are told in its own file", as
   expect(stacks("{file: /f, source: files/t}", "", folder)).toMatchObject({
     warnings: expect.arrayContaining([expect.objectContaining({ path: "resources[0].source" })]) as unknown,
   });
-  for (const bytes of [Buffer.from([255]), Buffer.alloc(262_145)])
-    expect(problemsOf(read(bytes))).toEqual([expect.stringContaining("in UTF-8 of at most")]);
+  expect(problemsOf(read(Buffer.from([255])))).toEqual([expect.stringContaining("save it as UTF-8")]);
+  expect(problemsOf(read(Buffer.alloc(262_145)))).toEqual([expect.stringContaining("at most 262144 bytes")]);
 });
