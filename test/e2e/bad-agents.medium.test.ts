@@ -135,7 +135,7 @@ test("EN-2 EN-4 T31 T32 tokens and names that let nobody in are refused with wha
 
 test("PL-8 PL-9 T33 a redirect that its owner did not sign, or one that is not higher, is not followed", async () => {
   const owner = newSigner();
-  const port = await AgentPort.open();
+  const port = await AgentPort.open({ self: owner });
   const agent = new TrialAgent("web1.east.example.com");
   const state = new StateDir(agent.state, () => undefined);
   state.lock()();
