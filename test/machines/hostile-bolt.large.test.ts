@@ -28,14 +28,14 @@ const any = <T>(items: readonly T[]): T => required(items[random.below(items.len
 
 /** The one bolt of a spanner of its own. */
 async function hostileBolt(digit: string) {
-  const port = await AgentPort.open();
   const signer = newSigner();
+  const port = await AgentPort.open({ self: signer });
   const genesis = digit.repeat(64) as RowId;
   const { addresses, tlsPin } = port.endpoint;
   const terms = { genesis, issuer: signer.id, nonce: new Uint8Array(16), pattern: "*", count: 1, expiresMs: 2 ** 45 };
   const token = encodeToken({
     token: signEnrollmentToken(terms, signer),
-    endpoints: [{ ...port.endpoint, bolt: signer.id }],
+    endpoints: [port.endpoint],
   });
   const bolt = { token, answers: 0, honest: served(offerOf(held)) as AgentReply | null };
   const answerTo = (request: AgentRequest, envoy: EnvoyId): AgentReply => {

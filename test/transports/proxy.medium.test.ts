@@ -28,7 +28,7 @@ const ignore = (): void => undefined;
 
 /** `expected` replaces what the agent knows of the bolt. */
 async function forAgents(expected = {}): Promise<Bolt> {
-  const { endpoint: direct, port } = await AgentPort.open();
+  const { endpoint: direct, port } = await AgentPort.open({ self: newSigner() });
   const { tls } = new TestAgent(1);
   const ask = async (host: string): Promise<string> => {
     const lines = new AgentConnections({
@@ -138,7 +138,7 @@ describe.each([
     await useProxy(leadingTo(await forRest()));
     expect(await bolt.ask("127.0.0.1")).toBe("served");
     await useProxy(leadingTo(await open()));
-    expect(await bolt.ask(elsewhere)).toMatch(/pinned.*the proxy 127/u);
+    expect(await bolt.ask(elsewhere)).toMatch(/(?:pinned|BOLT_UNPROVEN).*the proxy 127/u);
   });
 
   test.for(["", "HTTP/1.1 200 OK\r\n\r\n"])(

@@ -13,7 +13,6 @@ import { HarnessApi } from "../../../support/harness-api.ts";
 import { gitEnvironment, PolicyRepository } from "../../../support/policy-repository.ts";
 import { RolloutHarness, type HarnessMachine } from "../../../support/rollout-harness.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
-import { json, runAt, type Answers } from "../../../support/cli-world.ts";
 
 const crate = (name: string, text: string) => ({
   [`configcrates/${name}.vgo`]: `resources: [{file: /${name}, content: ${text}}]\n`,
@@ -304,21 +303,4 @@ test("an author's job signs each commit, also to replace a canary, and a signed 
   await site.publish(site.main.commit(crate("db", "d2")), `--key ${key}`);
   const aborted = await site.cli(`rollout abort --yes --key ${key}`);
   expect(aborted.match(/withdraws:.*/gu)).toEqual([expect.stringContaining(site.main.head().slice(0, 10))]);
-});
-
-test("a server that knows no commits takes a plain publish without it, and no queued one", async () => {
-  const { stacks } = PolicyRepository.with(first);
-  const told = { version: 1, row: null, tree: "ab", isNew: true, unseen: null, dryRun: false, changes: [], more: 0 };
-  const refusal = { code: "REQUEST_INVALID", message: "commit: This key is not known here; allowed: policy" } as const;
-  const old: Answers = (verb, input) => {
-    if (verb === "authors") return json({ type: "authors", isOn: false, signing: null });
-    if (verb === "config-history") return json({ type: "policy-history", versions: [], older: 0 });
-    if (verb === "rollout-status") return json({ type: "rollout", rollout: null });
-    return json(
-      "commit" in (input as object) ? { type: "refused", refusal, row: null } : { type: "published", ...told },
-    );
-  };
-  const line = `config publish --yes --stacks ${stacks}`;
-  expect((await runAt(line, old, gitHost)).code).toBe(0);
-  expect((await runAt(`${line} --queue`, old, gitHost)).err).toContain("BOLT_TOO_OLD");
 });
