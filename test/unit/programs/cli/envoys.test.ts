@@ -134,6 +134,14 @@ test("runs failing shows since when and why each envoy fails, and runs trend nam
   expect(shown.code).toBe(3);
 });
 
+test("--filter fails on a list of failing envoys that the server has cut", async () => {
+  const page = { envoys: [], total: 0, publish: null, next: null, complete: true, bolts: [live] };
+  const search = (more: boolean) =>
+    runAt("runs failing --filter hostname=web9", () => json({ type: "run-failing", ...page, more }));
+  expect(await search(true)).toMatchObject({ code: 3, err: expect.stringContaining("has not searched") as string });
+  expect((await search(false)).code).toBe(0);
+});
+
 test("two statuses give no more runs than --limit", async () => {
   const runs = [runReport(1, { startedMs: 1 }), runReport(2, { startedMs: 2 })];
   const { out, err } = await runAt("runs list --status failed --status degraded --limit 1 -o json", () =>
