@@ -16,6 +16,8 @@ interface Acknowledged {
   readonly row: RowId;
   /** The key that the row admits; null for other rows. */
   readonly admits: BoltId | null;
+  /** See `witnessesOf`. */
+  readonly witnesses: readonly SimProcess[];
 }
 
 export interface Confirmed extends Acknowledged {
@@ -83,19 +85,26 @@ export class Facts {
     return (this.restoredUs.get(server) ?? -1) >= sinceUs || this.hasClone(server);
   }
 
+  /** Whether an order with these witnesses has to outlast its bolt, because none of them is lost too. */
+  mustOutlast(witnesses: readonly SimProcess[], side: Side): boolean {
+    return witnesses.length > 0 && !witnesses.some((one) => this.#isLost(one, side) || this.hasClone(one));
+  }
+
+  #isLost(one: SimProcess, { servers }: Side): boolean {
+    const hasLeft = servers.some((other) => {
+      const view = other.bolt()?.roster.view();
+      return view !== undefined && hasDeparted(view, one.id);
+    });
+    return !servers.includes(one) || isGone(one) || one.disk.restores > 0 || this.restoredUs.has(one) || hasLeft;
+  }
+
   /**
    * Whether faults explain that no member of this side has what a server had: that server is lost to them, and either it
    * had no calm moment to pass it on, or so are all that it has passed it on to.
    */
-  mayHaveKeptToItself(by: SimProcess, atUs: number | undefined, { servers }: Side): boolean {
+  mayHaveKeptToItself(by: SimProcess, atUs: number | undefined, side: Side): boolean {
     const { processes, calm } = this.#world;
-    const views = servers.flatMap((one) => one.bolt()?.roster.view() ?? []);
-    const isLost = (one: SimProcess): boolean =>
-      !servers.includes(one) ||
-      isGone(one) ||
-      one.disk.restores > 0 ||
-      this.restoredUs.has(one) ||
-      views.some((view) => hasDeparted(view, one.id));
+    const isLost = (one: SimProcess): boolean => this.#isLost(one, side);
     if (!isLost(by)) return false;
     if (atUs === undefined || !calm.hadTimeToSpread(atUs)) return true;
     const peers = this.confirmed.find((one) => one.by === by && one.atUs === atUs)?.peers ?? [];

@@ -34,6 +34,7 @@ export function observe(run: ScenarioRun): ObservedRun {
     },
     machines: (state) => lookAtMachines(run, state, differenceFrom(state, run)),
     answer: (step) => run.answers.get(step),
+    isUnconfirmed: (step) => run.unconfirmed.has(step),
     mintOf: (invite) => run.invites.get(invite)?.mint,
     wasNoted: (text) => (run.noteCounts.get(text) ?? 0) > 0,
     pending: () => run.pending(),

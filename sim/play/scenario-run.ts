@@ -27,6 +27,7 @@ import { Strikes } from "./strikes.ts";
 import { Reach } from "../figures/reach.ts";
 import { FigureWatch } from "../figures/watch.ts";
 import { ConvergenceWatch } from "./convergence.ts";
+import { answerText, unconfirmedBy, witnessesOf } from "../world/confirmations.ts";
 
 /** The answer to an operator; `no process` when the bolt was down. */
 export type OperatorAnswer = AdminAnswer | { readonly type: "no process" };
@@ -71,6 +72,8 @@ export class ScenarioRun {
   readonly bookmarks = new Map<string, RowId>();
   /** Answers by step id. */
   readonly answers = new Map<string, string>();
+  /** The steps whose last order other bolts have not confirmed. */
+  readonly unconfirmed = new Set<string>();
   readonly refusedOrders: RefusedOrder[] = [];
   /** The last answer to a join, by server. */
   readonly joinAnswers = new Map<string, string>();
@@ -153,15 +156,16 @@ export class ScenarioRun {
       if (answer.type === "refused" || rostersDiffer(answer)) {
         withdraw?.();
         this.#refused(process.name, order, codeOf(answer));
-      } else this.log("answer", process.name, `${order}: ${codeOf(answer)}`);
+      } else this.log("answer", process.name, answerText(order, codeOf(answer), unconfirmedBy(answer)));
       onAnswer(answer);
     });
   }
 
   /** Records an answer under the id of its step. If it is the refusal that was just logged, links that to the step. */
-  recordAnswer(step: string | undefined, word: string): void {
+  recordAnswer(step: string | undefined, word: string, isUnconfirmed = false): void {
     if (step === undefined) return;
     this.answers.set(step, word);
+    this.unconfirmed[isUnconfirmed ? "add" : "delete"](step);
     const last = this.refusedOrders.at(-1);
     if (last?.atUs === this.world.loop.nowUs && last.code === word) last.step ??= step;
   }
@@ -202,7 +206,9 @@ export class ScenarioRun {
     this.checker.onText(by, JSON.stringify(answer));
     const genesis = by.bolt()?.roster.view().genesis ?? null;
     const promise = (what: string, row: RowId | null, admits: BoltId | null): void => {
-      if (row !== null) this.checker.facts.acknowledge({ what: `${what} on ${by.name}`, by, genesis, row, admits });
+      const witnesses = witnessesOf(answer, by, this.world.processes);
+      if (row !== null)
+        this.checker.facts.acknowledge({ what: `${what} on ${by.name}`, by, genesis, row, admits, witnesses });
     };
     switch (answer.type) {
       case "founded":
@@ -228,8 +234,10 @@ export class ScenarioRun {
         return;
       case "taken-out":
         if (answer.dryRun) return;
-        for (const envoy of this.world.envoys)
-          if (envoy.id === answer.envoy) envoy.removedPlacement = envoy.placement();
+        for (const envoy of this.world.envoys.filter(({ id }) => id === answer.envoy)) {
+          envoy.removedPlacement = envoy.placement();
+          envoy.isRemovalConfirmed = witnessesOf(answer, by, this.world.processes).length > 0;
+        }
         return;
       case "removed":
         return promise("the removal", answer.row, null);

@@ -19,6 +19,7 @@ import { orderIn } from "../world/orders.ts";
 import { sitesOf } from "../scenario/sites.ts";
 import { endpointOf, renameSettings } from "../scenario/steps/agent-settings.ts";
 import type { HeldInvite, HeldToken, SettingChange, Simulator } from "../scenario/steps/operator.ts";
+import { unconfirmedBy } from "../world/confirmations.ts";
 
 const dayMs = 86_400_000;
 /** How long `vigo rename` and `vigo enroll --again` try. */
@@ -133,7 +134,7 @@ function askFor(run: ScenarioRun, ownId: string | undefined): Ask {
         atUs: loop.nowUs,
         row: "row" in answer && typeof answer.row === "string" ? answer.row : null,
       };
-      run.recordAnswer(id, word);
+      run.recordAnswer(id, word, unconfirmedBy(answer).length > 0);
       then?.(answer);
     });
   };

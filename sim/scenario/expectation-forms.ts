@@ -62,6 +62,10 @@ export const stateForms = [
   z.strictObject({
     answer: name("A step with this id."),
     is: z.array(z.string()).min(1).describe("Its answer is one of these words or refusal codes."),
+    confirmed: z
+      .boolean()
+      .optional()
+      .describe("False: other bolts have not confirmed the order, so vigocli exits with 3."),
   }),
   z.strictObject({
     token: name("An invite."),

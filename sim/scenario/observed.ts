@@ -31,6 +31,8 @@ export interface ObservedRun {
   appliedText(hostname: string): string;
   machines(state: MachineState): MachinesSeen;
   answer(step: string): string | undefined;
+  /** Whether other bolts have not confirmed the order of that step, so that vigocli would exit with 3. */
+  isUnconfirmed(step: string): boolean;
   mintOf(invite: string): RowId | undefined;
   wasNoted(text: string): boolean;
   /** The operator's requests that have no answer yet. */

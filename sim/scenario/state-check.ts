@@ -22,7 +22,8 @@ export function holds(run: ObservedRun, state: State): boolean {
   if ("up" in state) return run.bolt(state.bolt).isUp() === state.up;
   if ("joined" in state) return isJoinAnswer(run, state.bolt, ["joined"]) === state.joined;
   if ("bolt" in state && "refused" in state) return isJoinAnswer(run, state.bolt, state.refused);
-  if ("answer" in state) return state.is.includes(run.answer(state.answer) ?? "");
+  if ("answer" in state)
+    return state.is.includes(run.answer(state.answer) ?? "") && state.confirmed !== run.isUnconfirmed(state.answer);
   if ("token" in state) return admits(run, state.token, state.admits);
   if ("envoy" in state && "refused" in state) return state.refused.includes(run.refusalOf(state.envoy) ?? "");
   if ("envoy" in state && "served_by" in state) return servedBy(run, state.envoy) === state.served_by;

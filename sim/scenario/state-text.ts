@@ -23,7 +23,8 @@ export function actualText(run: ObservedRun, state: State): string {
     const keys = admittedBy(run, state.token);
     return `; it admitted ${fewOf(run.bolts().flatMap(({ id, name }) => (keys.has(id) ? name : []))) || "nobody"}`;
   }
-  if ("answer" in state) return `; it was ${run.answer(state.answer) ?? "never given"}`;
+  if ("answer" in state)
+    return `; it was ${run.answer(state.answer) ?? "never given"}${run.isUnconfirmed(state.answer) ? ", and not confirmed" : ""}`;
   if ("envoy" in state && "served_by" in state) return `; it was ${servedBy(run, state.envoy)}`;
   if ("envoy" in state && "refused" in state) return `; it was ${run.refusalOf(state.envoy) ?? "taken"}`;
   if ("busiest_second" in state) return `; it was ${run.bolt(state.on).busiestSecond(state.since)}`;

@@ -197,6 +197,8 @@ export class SimEnvoy implements AgentPorts {
   readonly #downloadMemory: Download["memory"] = { unfinished: null };
   /** Its placement when an operator removed it from the fleet. */
   removedPlacement: Placement | null = null;
+  /** Whether all other members have confirmed that removal. */
+  isRemovalConfirmed = false;
   /** Whether its token has given it its name. */
   readonly isEphemeral: boolean;
   /** When an operator first ordered a ban of it, µs. */

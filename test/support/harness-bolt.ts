@@ -243,11 +243,15 @@ export class HarnessBolt {
     return box;
   }
 
-  /** Sends an operator's request and settles the harness. */
+  /**
+   * Sends an operator's request and settles the harness. No time passes, so an order that still waits for other bolts
+   * gives the answer that it will get once they have it.
+   */
   execute(request: AdminRequest): AdminAnswer {
     const box = this.ask(request);
     this.#harness.settle();
-    return required(box.answer, `${request.type} was not answered`);
+    const answer = box.answer ?? [...this.machine.image().rooms.confirmation.waits.values()].at(-1)?.order.answer;
+    return required(answer, `${request.type} was not answered`);
   }
 
   /** Sends a request of another bolt or an anonymous client. */

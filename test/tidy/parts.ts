@@ -13,7 +13,7 @@ export const parts = {
   spanner: ["membership", "gossip", "journal"],
   fleet: ["envoys", "query", "license", "newcomers", "former-names.ts"],
   policy: ["delivery", "policy", "rollouts", "pauses", "upgrades", "policy-world.ts", "rollout-acts.ts", "stamps.ts"],
-  "whole bolt": ["status", "restore"],
+  "whole bolt": ["status", "restore", "confirmation"],
 } as const;
 
 type Part = keyof typeof parts | "shared files";

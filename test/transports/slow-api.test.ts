@@ -39,18 +39,16 @@ test("TR-111 an upload and a backup outlast the time for an answer while their b
   expect(backup).toHaveLength(60_000);
 });
 
-/** Gives an order to a server that answers after six looks at its status, in which the standby holds these bytes. */
-async function order(command: string, heldBytes: (look: number) => number): Promise<string> {
+/** Gives an order to a server that answers after six looks at its status, which say whether it still waits. */
+async function order(command: string, isPassingOn: boolean): Promise<string> {
   let looks = 0;
   let answerOrder = (): void => undefined;
   const server = createServer((request, response) => {
     const refusal = { code: "STANDBY_AWAITED", message: "This is the server's own answer." };
     if (request.method === "POST")
       return void (answerOrder = () => response.end(JSON.stringify({ answer: "refused", refusal })));
-    response.end(
-      JSON.stringify({ answer: "policy-status", bolts: [{}, { fetching: { heldBytes: heldBytes(++looks) } }] }),
-    );
-    if (looks === 6) answerOrder();
+    response.end(JSON.stringify({ answer: "policy-status", isPassingOn }));
+    if (++looks === 6) answerOrder();
   });
   const socket = join(tempFolder(), "socket");
   await once(server.listen(socket), "listening");
@@ -60,12 +58,12 @@ async function order(command: string, heldBytes: (look: number) => number): Prom
   return (await runAt(`config ${command} --yes`, undefined, { connect })).err;
 }
 
-test("TR-111 a new version waits for its answer while the standby fetches, unless --timeout is given", async () => {
+test("TR-111 a new version waits for its answer while another bolt fetches it, unless --timeout is given", async () => {
   const [fetching, publishing, stuck, bounded] = await Promise.all([
-    order("rollback 1", (look) => 60_000 * look),
-    order("publish", (look) => 60_000 * look),
-    order("rollback 1", () => 0),
-    order("rollback 1 --timeout 2s", (look) => 60_000 * look),
+    order("rollback 1", true),
+    order("publish", true),
+    order("rollback 1", false),
+    order("rollback 1 --timeout 2s", true),
   ]);
   expect(fetching).toContain("STANDBY_AWAITED");
   expect(publishing).toContain("STANDBY_AWAITED");

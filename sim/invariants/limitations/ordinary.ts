@@ -3,12 +3,12 @@ import type { Limitation } from "./limitation.ts";
 
 export const ordinary = {
   "order-not-passed-on": {
-    title: "an order has reached no other bolt",
+    title: "an order that was not confirmed has reached no other bolt",
     explanation:
-      "A bolt confirms an order as soon as its own disk has it, and tells the others a moment later. If it crashes " +
-      "in between, the order has no effect until that bolt runs again. If the bolt never returns with that disk, or " +
-      "was a second copy of a server, the order is lost. So after a crash, check your last orders at another bolt, " +
-      "and repeat those that are missing.",
+      "An order is confirmed when a second disk has it. One that ended with exit code 3, or got no answer, may be " +
+      "only at its own bolt. So may an invite, a promotion or a declaration of death, which never wait. If that bolt " +
+      "crashes, the order has no effect until it runs again. If it never returns with that disk, the order is lost. " +
+      "Check such an order at another bolt, and repeat it if it is missing.",
     shownBy: [],
     whyNotShown: "No running member has the order.",
     oracles: ["I2", "I8"],
@@ -16,8 +16,8 @@ export const ordinary = {
   "version-out-of-reach": {
     title: "no running bolt has the content of the newest version",
     explanation:
-      "If a bolt crashes right after a publish, the others may know the number of the new version, but not its " +
-      "content. They go on serving the version before it. Start that bolt, or publish again at another.",
+      "If a bolt crashes before a publish is confirmed, the others may know the number of the new version, but not " +
+      "its content. They go on serving the version before it. Start that bolt, or publish again at another.",
     shownBy: ["policy"],
     oracles: ["I17"],
     pages: ["docs/reference/policies.md"],

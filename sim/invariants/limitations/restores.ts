@@ -2,6 +2,15 @@
 import type { Limitation } from "./limitation.ts";
 
 export const restores = {
+  "both-disks-lost": {
+    title: "a confirmed order is lost with its bolt and the one that confirmed it",
+    explanation:
+      "An order is confirmed when a second disk has it, and reaches the other bolts a moment later. It is lost if " +
+      "both bolts lose their disks before that. After the loss of several bolts, check your last orders.",
+    shownBy: [],
+    whyNotShown: "No running member has the order.",
+    oracles: ["I2", "I8", "I17"],
+  },
   "leave-forgotten": {
     title: "all bolts that knew of a leave were restored",
     explanation:

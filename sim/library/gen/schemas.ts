@@ -1445,6 +1445,7 @@ export type State = (
   | {
       /** A step with this id. */ readonly answer: string;
       /** Its answer is one of these words or refusal codes. */ readonly is: ReadonlyArray<string>;
+      /** False: other bolts have not confirmed the order, so vigocli exits with 3. */ readonly confirmed?: boolean;
     }
   | {
       /** An invite. */ readonly token: string;

@@ -16,7 +16,7 @@ const slackMs = 1_000;
 export interface Confirmed {
   readonly sent: SentRequest;
   readonly answeredUs: number;
-  /** The servers that the answer does not name as missing, each with its spanner at that time. */
+  /** The servers that are not declared dead or named as missing, each with its spanner at that time. */
   readonly heard: ReadonlyMap<SimProcess, string | null>;
 }
 
@@ -73,6 +73,7 @@ export class Orders {
       (before.has(one.id) &&
         after.has(one.id) &&
         one.genesis() === sent.to.genesis() &&
+        sent.to.bolt()?.roster.view().fenced.has(one.id) !== true &&
         !answer.missing.some(({ bolt }) => bolt === one.id));
     const heard = new Map(processes.filter(hasHeard).map((one) => [one, one.genesis()]));
     const confirmed = { sent, answeredUs: loop.nowUs, heard };

@@ -47,7 +47,10 @@ function carriedOutBy(request: AdminRequest, answer: AdminAnswer): string[] {
 
 function resultOf(answer: AdminAnswer): string {
   if (answer.type === "refused") return answer.refusal.code;
-  const lacksBolts = ("missing" in answer && answer.missing.length > 0) || ("complete" in answer && !answer.complete);
+  const lacksBolts =
+    "unconfirmed" in answer ||
+    ("missing" in answer && answer.missing.length > 0) ||
+    ("complete" in answer && !answer.complete);
   return lacksBolts ? "partial" : "done";
 }
 

@@ -123,8 +123,11 @@ export class Spanner {
     const isSilent = !envoy.isUp() || envoy.isCutOff();
     if (row !== undefined) {
       if (!isSilent && envoy.refusal === envoyTakenOut) {
-        const isKnown = row.unserved === undefined || knowsRemoval(this.scene.world.processes, envoy.id);
-        if (this.scene.judges("P11 no fault has lost a removal", isKnown, "order-not-passed-on", [envoy]))
+        const { processes } = this.scene.world;
+        const isKept = envoy.isRemovalConfirmed && processes.filter(({ disk }) => disk.restores > 0).length < 2;
+        const isKnown = row.unserved === undefined || isKept || knowsRemoval(processes, envoy.id);
+        const limitation = envoy.isRemovalConfirmed ? "both-disks-lost" : "order-not-passed-on";
+        if (this.scene.judges("P11 no fault has lost a removal", isKnown, limitation, [envoy]))
           return `has ${hostname}, which is refused as removed`;
       }
       const isOnline = row.reachability === "online" && row.unserved === undefined && row.moving === undefined;

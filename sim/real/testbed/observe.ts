@@ -143,6 +143,10 @@ export class RealObserver implements ObservedRun {
     return this.#run.answers.get(step);
   }
 
+  isUnconfirmed(step: string): boolean {
+    return this.#run.unconfirmed.has(step);
+  }
+
   mintOf(invite: string): ReturnType<ObservedRun["mintOf"]> {
     return this.#run.invites.get(invite)?.mint;
   }

@@ -4,6 +4,9 @@ import { wordOf } from "../../world/order-words.ts";
 import { jsonIn } from "./programs.ts";
 import type { RealRun } from "./real-run.ts";
 import type { RealServer } from "./server.ts";
+import { answerText } from "../../world/confirmations.ts";
+import { exitCodes } from "../../../src/core/kernel/errors/exit-codes.ts";
+import type { UnconfirmedField } from "../../../src/programs/cli/unconfirmed.ts";
 
 export interface RealOrder {
   /** The words by which scenarios call the order and its success. */
@@ -18,6 +21,8 @@ export interface Answer {
   readonly word: string;
   /** What vigocli printed; null after a refusal. */
   readonly out: string | null;
+  /** The bolts that have not confirmed the order. */
+  readonly unconfirmed?: readonly string[];
 }
 
 export function orderOf(request: AdminRequest["type"], success: AdminAnswer["type"], step?: string): RealOrder {
@@ -37,6 +42,8 @@ export function giveOrder(
     const { status, out, err } = await server.vigocli(args);
     if (status === 0) return { word: order.success, out };
     const code = jsonIn<{ error: { code: string } }>(err)?.error.code ?? `vigocli ended with ${status}`;
+    const unconfirmed = jsonIn<UnconfirmedField>(out)?.unconfirmed?.map(({ name }) => name);
+    if (status === exitCodes.partial && unconfirmed !== undefined) return { word: order.success, out, unconfirmed };
     if (code !== partial) return { word: code, out: null };
     return { word: order.name === "envoys" ? "partial" : order.success, out };
   });
@@ -57,13 +64,16 @@ export async function noteOrder(
   await server.started();
   const { process } = server;
   while (server.isPaused) await run.schedule.pause(100);
-  const answer = server.isUp ? await carryOut() : { word: "no process", out: null };
+  const answer: Answer = server.isUp ? await carryOut() : { word: "no process", out: null };
   run.pending.delete(pending);
   // As in the simulator, an order whose server dies has no answer.
   if (answer.out === null && server.process !== process) return { word: "", out: null };
-  const { word, out } = answer;
-  run.log(out === null ? "refusal" : "answer", server.name, `${name}: ${word}`);
-  if (step !== undefined) run.answers.set(step, word);
+  const { word, out, unconfirmed = [] } = answer;
+  run.log(out === null ? "refusal" : "answer", server.name, answerText(name, word, unconfirmed));
+  if (step !== undefined) {
+    run.answers.set(step, word);
+    run.unconfirmed[unconfirmed.length > 0 ? "add" : "delete"](step);
+  }
   const atUs = run.schedule.nowUs;
   if (out === null) run.refusedOrders.push({ atUs, bolt: server.name, order: name, code: word, step: step ?? null });
   return answer;

@@ -30,6 +30,8 @@ export class RealRun implements MachineContext {
   readonly agentImages = new Map<string, ReadonlyMap<RealAgent, string>>();
   /** Answers by step id. */
   readonly answers = new Map<string, string>();
+  /** The steps whose last order other bolts have not confirmed. */
+  readonly unconfirmed = new Set<string>();
   /** The last answer to a join, by server. */
   readonly joinAnswers = new Map<string, string>();
   readonly refusedOrders: RefusedOrder[] = [];

@@ -32,14 +32,10 @@ export class TransferTimer {
     this.#untilMs = Math.max(this.#untilMs, performance.now() + ms);
   }
 
-  /** Counts bytes that move elsewhere. `total` is asked for their number every `everyMs`, and may fail. */
-  follow(total: () => Promise<number>, everyMs: number): void {
-    let before = 0;
-    const onTotal = (bytes: number): void => {
-      this.onBytes(Math.max(0, bytes - before));
-      before = bytes;
-    };
-    this.#looks = setInterval(() => void total().then(onTotal, () => undefined), everyMs).unref();
+  /** Allows `ms` more whenever the other side says that it is still at work. It is asked three times in that time. */
+  follow(isAtWork: () => Promise<boolean>, ms: number): void {
+    const onAnswer = (is: boolean): void => (is ? this.allow(ms) : undefined);
+    this.#looks = setInterval(() => void isAtWork().then(onAnswer, () => undefined), ms / 3).unref();
   }
 
   stop(): void {

@@ -1,6 +1,6 @@
 /** Freezes and holds in the words of the terminals, the checks and the pages. */
 import { wallText } from "../../core/kernel/time.ts";
-import type { FrozenLack, HoldState, Unheard } from "../../core/protocol/pauses.ts";
+import type { FrozenLack, HoldState } from "../../core/protocol/pauses.ts";
 import type { Pause } from "../../core/roster/pause-rows.ts";
 import { countText } from "./amount-text.ts";
 
@@ -61,19 +61,6 @@ export function pauseLines(
   ];
 }
 
-const unheardTexts: Readonly<Record<Unheard["why"], string>> = {
-  unreachable: "cannot be reached",
-  behind: "has not got it yet",
-  clock: "considers it expired, so its clock or that of this server is wrong",
-};
-
-/** By order, what it means that a bolt has not confirmed it. */
-export const unheardConsequences = {
-  freeze: "Machines served there may still get new versions.",
-  unfreeze: "Machines served there stay frozen until the order arrives.",
-  release: "A machine served there stays held until the order arrives.",
-} as const;
-
 export const ownHoldText = "The machine stays held until you run `vigo release` on it.";
 
 /** How many machines the pattern of a freeze matches. A mistyped one would protect nothing. */
@@ -81,9 +68,4 @@ export function matchesText(total: number): string {
   return total === 0
     ? "Warning: the pattern matches no machine that this bolt knows."
     : `The pattern matches ${countText(total, "machine")}.`;
-}
-
-/** `west-1 cannot be reached` */
-export function unheardText({ name, why }: Pick<Unheard, "name" | "why">): string {
-  return `${name} ${unheardTexts[why]}`;
 }

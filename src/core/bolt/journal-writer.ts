@@ -267,7 +267,10 @@ function effectOf(writes: readonly Write[], drafts: readonly Draft[]): { row?: s
 
 function outcomeOf(answer: Response["answer"]): { result: string; row?: string | null; detail?: string } {
   if (answer.type === "refused") return { result: answer.refusal.code, detail: answer.refusal.message };
-  const isPartial = ("missing" in answer && answer.missing.length > 0) || ("complete" in answer && !answer.complete);
+  const isPartial =
+    "unconfirmed" in answer ||
+    ("missing" in answer && answer.missing.length > 0) ||
+    ("complete" in answer && !answer.complete);
   const row = "row" in answer && typeof answer.row === "string" ? answer.row : null;
   const result = isPartial ? "partial" : "done";
   // Only the operator's answer has `missing`. A name that one peer does not know may be another's envoy.

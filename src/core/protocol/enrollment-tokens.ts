@@ -5,6 +5,7 @@ import { isEphemeralPattern } from "../pattern/ephemeral.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { Gone } from "./unserved.ts";
 import type { TokenLines } from "../policy/token-lines.ts";
+import type { Unconfirmed } from "./confirmation.ts";
 
 /** The record of a token at its issuer, which keeps it until it expires. */
 export interface IssuedEnrollmentToken {
@@ -173,6 +174,7 @@ export type EnrollmentTokenAnswer =
     }
   | {
       readonly type: "token-created";
+      readonly unconfirmed?: Unconfirmed;
       readonly token: SignedEnrollmentToken | null;
       /** The endpoints that accept it. */
       readonly endpoints: readonly BoltEndpoint[];
@@ -191,6 +193,7 @@ export type EnrollmentTokenAnswer =
     >)
   | {
       readonly type: "token-revoked";
+      readonly unconfirmed?: Unconfirmed;
       readonly token: RevokedEnrollmentToken;
       /** The names of the members that have not confirmed it, if there are any. */
       readonly unheard?: readonly string[];

@@ -1,5 +1,6 @@
 /** What operators ask and are told about ephemeral machines; src/core/pattern/ephemeral.ts has their names. */
 import { ofMs, type Micros } from "../kernel/time.ts";
+import type { Unconfirmed } from "./confirmation.ts";
 
 export const usualForgetAfter: Micros = ofMs(3_600_000);
 
@@ -15,6 +16,7 @@ export interface BanRequest {
 
 export interface Banned {
   readonly type: "banned";
+  readonly unconfirmed?: Unconfirmed;
   readonly name: string;
   /** The names of the members that have not confirmed it. */
   readonly missing: readonly string[];

@@ -10,6 +10,7 @@ import type { BoltId, RowId } from "../kernel/id.ts";
 import type { Secret } from "../kernel/verified.ts";
 import type { PeerSettings, Promote, Promoted } from "./pair.ts";
 import type { CutPreview } from "./recovery.ts";
+import type { Unconfirmed } from "./confirmation.ts";
 
 /** The content of an invite, without its secret. */
 export interface Bundle {
@@ -131,7 +132,12 @@ export type MembershipAnswer =
       readonly dryRun: boolean;
     }
   | { readonly type: "invites"; readonly invites: readonly InviteReport[] }
-  | { readonly type: "revoked"; readonly invite: InviteReport; readonly dryRun: boolean }
+  | {
+      readonly type: "revoked";
+      readonly unconfirmed?: Unconfirmed;
+      readonly invite: InviteReport;
+      readonly dryRun: boolean;
+    }
   | {
       readonly type: "joined";
       readonly bolt: BoltId;
@@ -142,6 +148,7 @@ export type MembershipAnswer =
   /** `journalKeptBy` names the bolts that have taken the journal; absent in a dry run. */
   | {
       readonly type: "left";
+      readonly unconfirmed?: Unconfirmed;
       readonly row: RowId | null;
       readonly journalKeptBy?: readonly string[];
       readonly dryRun: boolean;
@@ -149,6 +156,7 @@ export type MembershipAnswer =
   | { readonly type: "consent"; readonly key: BoltId; readonly consent: Uint8Array }
   | {
       readonly type: "removed";
+      readonly unconfirmed?: Unconfirmed;
       readonly target: BoltId;
       readonly row: RowId | null;
       readonly by: BoltId | null;
@@ -165,6 +173,7 @@ export type MembershipAnswer =
   | { readonly type: "fenced"; readonly target: BoltId; readonly row: RowId | null; readonly dryRun: boolean }
   | {
       readonly type: "returned";
+      readonly unconfirmed?: Unconfirmed;
       readonly bolt: BoltId;
       readonly row: RowId | null;
       readonly takeovers: readonly RowId[];

@@ -9,6 +9,7 @@ import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { PinStatus } from "../roster/routing.ts";
 import type { Unserved } from "./unserved.ts";
+import type { Unconfirmed } from "./confirmation.ts";
 
 /** A request about the drain or rebalance of one bolt, which that bolt carries out. */
 export type MoveRequest =
@@ -173,6 +174,7 @@ export type PlacementAnswer =
   /** `row`: the PIN row; null for a dry run. */
   | {
       readonly type: "pinned";
+      readonly unconfirmed?: Unconfirmed;
       readonly hostname: Hostname;
       readonly bolt: BoltId | null;
       readonly row: RowId | null;
@@ -201,6 +203,7 @@ export type PlacementAnswer =
   /** `bolt`: its former owner. `missing`: names of bolts that may still have it on record. */
   | ({
       readonly type: "taken-out";
+      readonly unconfirmed?: Unconfirmed;
       readonly bolt: BoltId;
       readonly name: string;
       readonly missing: readonly string[];

@@ -1,9 +1,10 @@
 /** Requests of operators and bolts about freezes and holds, and their answers. */
 import type { FleetKey } from "../fleet-model/fleet-row.ts";
-import type { BoltId, EnvoyId } from "../kernel/id.ts";
+import type { EnvoyId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { Freeze, Hold, Pause } from "../roster/pause-rows.ts";
 import type { LivePolicy } from "../policy/live.ts";
+import type { Unconfirmed } from "./confirmation.ts";
 
 /**
  * What a machine has said of a hold. `held`: it makes no run. `unconfirmed`: it has not said so yet, because it is out of
@@ -52,15 +53,6 @@ export interface PausesView {
   brief(): PausesBrief | undefined;
 }
 
-/** Why a bolt does not follow an order. `clock`: it has the order, which by its clock is over. */
-export const unheardReasons = ["unreachable", "behind", "clock"] as const;
-
-export interface Unheard {
-  readonly bolt: BoltId;
-  readonly name: string;
-  readonly why: (typeof unheardReasons)[number];
-}
-
 interface Beginning {
   /** The name of the caller, which the server fills in. */
   readonly by: string;
@@ -83,10 +75,12 @@ export type PauseAnswer =
   /** `pauses` are those that the order begins or ends; none if there was nothing to end. */
   | {
       readonly type: "pause-ordered";
+      readonly unconfirmed?: Unconfirmed;
       readonly pauses: readonly PauseReport[];
       /** After an end, those of the same kind that still hold: other freezes, or the machine's own hold. */
       readonly left: readonly PauseReport[];
-      readonly missing: readonly Unheard[];
+      /** The same as `unconfirmed`; in a dry run, the members that cannot be reached. */
+      readonly missing: Unconfirmed;
       readonly dryRun: boolean;
     };
 
@@ -96,7 +90,7 @@ export interface ShownHold extends Hold {
 }
 
 export type PausePeerRequest =
-  /** Accepted once the called bolt has a row that begins or ends this pause. A dry run names none. */
+  /** Accepted once this pause is in force at the called bolt. For 0.6.0, it may ask about an end, or name none. */
   | { readonly type: "pause-heard"; readonly id?: string; readonly isEnd: boolean }
   /** All holds that the caller's machines have shown. It replaces the caller's last list. */
   | { readonly type: "shown-holds"; readonly holds: readonly ShownHold[] };

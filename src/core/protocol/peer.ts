@@ -68,7 +68,7 @@ export const takenMax = 128;
 /** Maximum number of digests in a request to check files. */
 export const checkedFilesMax = 1_024;
 
-/** What a standby says about the files that its primary has asked about. */
+/** What a bolt says about the files that a publisher has asked about. */
 export interface CheckedFiles {
   readonly type: "checked-files";
   /** The places, in the request, of the files that are sound on its disk. */
@@ -177,7 +177,7 @@ type BareRequest =
   /** Requests a page of the policy with this digest, from this byte on. */
   | { readonly type: "policy-page"; readonly tree: string; readonly from: number }
   | FilePartRequest
-  /** Has a standby verify these files on its disk. */
+  /** Has the called bolt verify these files on its disk. */
   | { readonly type: "check-files"; readonly digests: readonly string[] }
   /** Starts, stops or shows a drain or rebalance, for an operator at the caller. */
   | { readonly type: "move"; readonly request: MoveRequest }
@@ -196,7 +196,7 @@ type BareRequest =
   | { readonly type: "take-out"; readonly request: TakeOut }
   /** Requests the called bolt's open tokens whose id has this prefix. */
   | { readonly type: "enrollment-tokens"; readonly id: string }
-  /** Tells of tokens for the called bolt to keep; the reply is `accepted`. */
+  /** Tells of tokens for the called bolt to keep; the reply is `accepted` once they are on disk. */
   | { readonly type: "note-tokens"; readonly notes: readonly TokenNote[] }
   /** Requests what the called bolt keeps of the tokens of former bolts and of these members, by a prefix of their ids. */
   | { readonly type: "noted-tokens"; readonly id: string; readonly silent: readonly BoltId[] }

@@ -23,6 +23,7 @@ import type { Refusal } from "../kernel/refusal.ts";
 import type { Rollback } from "../roster/row.ts";
 import type { ChangedText } from "../policy/changed-texts.ts";
 import type { PausesBrief } from "./pauses.ts";
+import type { Unconfirmed } from "./confirmation.ts";
 
 /** What speaks against a version: a halt of its rollout stands, or an abort or a rollback has withdrawn it. */
 export type Setback = "halted" | "withdrawn";
@@ -309,6 +310,7 @@ export type PolicyAnswer =
   /** `isNew`: false when the policy was live already, and no row is written. */
   | ({
       readonly type: "published";
+      readonly unconfirmed?: Unconfirmed;
       readonly version: number;
       readonly row: RowId | null;
       readonly tree: string;
@@ -387,6 +389,8 @@ export type PolicyAnswer =
       /** The live policy as known here; null before the first one. */
       readonly live: ServedPolicy | null;
       readonly ahead?: MachinesAhead;
+      /** Set while a publish at this bolt waits for another to fetch it. */
+      readonly isPassingOn?: true;
       readonly bolts: readonly {
         readonly bolt: BoltId;
         readonly name: string;

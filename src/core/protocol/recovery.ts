@@ -4,6 +4,7 @@
  */
 import type { BoltId, RowId } from "../kernel/id.ts";
 import type { ReplaceRecovery, SignedRow } from "../roster/row.ts";
+import type { Unconfirmed } from "./confirmation.ts";
 
 /** A recovery key that was replaced. */
 export interface FormerRecoveryKey {
@@ -43,7 +44,13 @@ export type RecoveryRequest =
 
 export type RecoveryAnswer =
   | ({ readonly type: "recovery" } & RecoveryReport)
-  | { readonly type: "recovery-replaced"; readonly key: BoltId; readonly row: RowId | null; readonly dryRun: boolean }
+  | {
+      readonly type: "recovery-replaced";
+      readonly unconfirmed?: Unconfirmed;
+      readonly key: BoltId;
+      readonly row: RowId | null;
+      readonly dryRun: boolean;
+    }
   /** The bytes of a REMOVE for the recovery key to sign. */
   | { readonly type: "removal-draft"; readonly payload: Uint8Array; readonly notAsked: readonly string[] };
 

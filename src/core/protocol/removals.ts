@@ -9,6 +9,7 @@ import { concat } from "../kernel/bytes.ts";
 import type { EnvoyId, RowId } from "../kernel/id.ts";
 import { settingPrefixes } from "../kernel/stored-settings.ts";
 import type { Hostname } from "../pattern/hostname.ts";
+import type { Unconfirmed } from "./confirmation.ts";
 
 export const removalLimits = {
   buckets: 64,
@@ -67,6 +68,7 @@ export interface UndoRemovals {
 /** `envoys` has the first of `count`, beginning with those that stay out. */
 export interface RemovalsUndone {
   readonly type: "removals-undone";
+  readonly unconfirmed?: Unconfirmed;
   readonly count: number;
   readonly envoys: readonly UndoneRemoval[];
   readonly dryRun: boolean;

@@ -9,6 +9,7 @@ import type { Hostname } from "../pattern/hostname.ts";
 import type { WaveMachines } from "../policy/plan.ts";
 import type { Trouble } from "../roster/rollout-rows.ts";
 import type { RolesOutcome } from "./rollout-roles.ts";
+import type { Unconfirmed } from "./confirmation.ts";
 
 /** A wave as a plan and a publish foresee it. */
 export interface PlannedWave {
@@ -218,6 +219,7 @@ export type RolloutAnswer =
   /** `isNew` is false if there was nothing to do. After a dry run, `rollout` is as it was. */
   | {
       readonly type: "rollout-ordered";
+      readonly unconfirmed?: Unconfirmed;
       readonly rollout: RolloutStatus;
       readonly isNew: boolean;
       readonly dryRun: boolean;

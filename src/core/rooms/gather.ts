@@ -29,8 +29,7 @@ export type GatherKind =
   | "heads"
   | "probe"
   | "journal"
-  | "chains"
-  | "pauses";
+  | "chains";
 
 /** Each kind has its own limits, so that a flood of one kind cannot crowd out another. */
 export const gatherLimits: Readonly<Record<GatherKind, GatherLimits>> = {
@@ -45,7 +44,6 @@ export const gatherLimits: Readonly<Record<GatherKind, GatherLimits>> = {
   heads: { questions: 16, replies: 16_384, timeoutMs: 3_000, linkedOnly: true },
   journal: { questions: 64, replies: 4_096, timeoutMs: 3_000 },
   chains: { questions: 4, replies: 4_096, timeoutMs: 10_000 },
-  pauses: { questions: 16, replies: 16_384, timeoutMs: 3_000, linkedOnly: true },
   probe: { questions: 16, replies: 48, timeoutMs: 3_000 },
 };
 

@@ -56,8 +56,8 @@ export interface SessionOptions {
   readonly onTokenEnding?: OnTokenEnding;
 }
 
-/** Tells how many bytes have come of a transfer that the server must wait for before it can answer. */
-export type Progress = () => Promise<number>;
+/** Tells whether the server still waits for a transfer, which it gives up by itself if that stalls. */
+export type Progress = () => Promise<boolean>;
 
 interface Connection {
   /** For messages. */
@@ -184,7 +184,7 @@ export class AdminClient {
     const request = url.protocol === "http:" ? requestPlain : requestTls;
     const mayBeBuffered = !hasTimeout && url.protocol === "https:";
     const onSent = (bytes: number): void => (mayBeBuffered ? timer.onWritten(bytes) : timer.onBytes(bytes));
-    if (progress !== undefined) timer.follow(progress, Math.min(timeoutMs, transferLimits.stallMs) / 3);
+    if (progress !== undefined) timer.follow(progress, Math.min(timeoutMs, transferLimits.stallMs));
     return new Promise<T>((resolve, reject) => {
       const headers = {
         ...credentials,

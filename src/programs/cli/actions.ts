@@ -15,6 +15,7 @@ import type { CliHost } from "./host.ts";
 import { badUsage, Session, type Answer } from "./session.ts";
 import type { VerbName } from "../admin-api/verbs.ts";
 import { pathOf } from "./help.ts";
+import type { UnconfirmedField } from "./unconfirmed.ts";
 
 /** Gets the session, the options of its own command, and its arguments. */
 export type Action<Options> = (session: Session, options: Options, args: readonly string[]) => Promise<void> | void;
@@ -26,8 +27,25 @@ export function attach<Options extends object>(command: Command, host: CliHost, 
     if (session.options.watch)
       throw badUsage("--watch is for commands that only read.", command.name(), helpOf(command));
     refuseRowOptions(session, command);
-    await action(session, command.opts<Options>(), command.args);
+    await carryOut(session, command, action);
   });
+}
+
+/** An action that has left an order unconfirmed fails at its end. If it fails by itself, that error counts. */
+async function carryOut<Options extends object>(
+  session: Session,
+  command: Command,
+  action: Action<Options>,
+): Promise<void> {
+  try {
+    await action(session, command.opts<Options>(), command.args);
+  } catch (caught) {
+    const also = session.unconfirmed.refusal();
+    if (also !== null) session.note(`Warning: ${also.message}`);
+    throw caught;
+  }
+  const refusal = session.unconfirmed.refusal();
+  if (refusal !== null) throw new Refused(refusal);
 }
 
 /** Like `attach`, for an action that changes something: the command gets --dry-run and --yes as its last options. */
@@ -45,7 +63,7 @@ export function attachLongRunning<Options extends object>(
   host: CliHost,
   action: Action<Options>,
 ): void {
-  command.action(async () => action(new Session(host, command), command.opts<Options>(), command.args));
+  command.action(() => carryOut(new Session(host, command), command, action));
 }
 
 /** Runs an action that reads and shows rows: once, or every second with --watch. */
@@ -123,7 +141,7 @@ export interface MutationReport {
   readonly done: string;
   /** One line each, for tables. */
   readonly facts: readonly HeadingLine[];
-  /** The JSON value, without the two fields that are added here. */
+  /** The JSON value, without the fields that are added here. */
   readonly json: object;
   /** For `-o name`. */
   readonly name: string;
@@ -133,12 +151,12 @@ export interface MutationReport {
 export function showOutcome(session: Session, report: MutationReport): void {
   const { isDryRun = session.options.dryRun === true, would, done, facts, json, name } = report;
   const more = dryRunFields(isDryRun, would);
-  session.showFacts([...dryRunLine(more), ...facts], { ...json, ...more }, name);
+  session.showFacts([...dryRunLine(more), ...facts], { ...json, ...more, ...session.unconfirmed.field() }, name);
   session.note(isDryRun ? dryRunNote(would) : done);
 }
 
 /** The fields that mark a dry run in JSON and YAML; `would` is null after a real change. */
-export interface DryRunFields {
+export interface DryRunFields extends UnconfirmedField {
   readonly dryRun: boolean;
   readonly would: string | null;
 }

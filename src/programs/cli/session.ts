@@ -25,6 +25,7 @@ import { chosenServer, targetOf } from "./target.ts";
 import { routes } from "../admin-api/gen/routes.ts";
 import { askSignedIn } from "./access/sign-in.ts";
 import { signInTokenPrefix } from "../admin-api/words.ts";
+import { UnconfirmedOrders } from "./unconfirmed.ts";
 
 /** The options that every command takes, as typed. */
 export interface GlobalOptions {
@@ -75,6 +76,7 @@ export class Session {
   timeoutMs: number;
   /** Whether --timeout was given. */
   readonly hasTimeout: boolean;
+  unconfirmed: UnconfirmedOrders = new UnconfirmedOrders();
   #ask: Ask | undefined;
   #sink: Sink | null = null;
   #hasNotedTokenEnd = false;
@@ -96,14 +98,15 @@ export class Session {
   /** Sends a request to the server; a refusal in the answer is thrown. */
   async ask<Name extends VerbName>(verb: Name, input: VerbInput<Name>): Promise<Answer<Name>> {
     this.#ask ??= this.connect(targetOf(this.options, this.host));
-    // With `sync: one`, a new version is confirmed only when the standby has its files.
-    const awaitsFiles = (verb === "config-publish" || verb === "config-rollback") && !this.hasTimeout;
-    return fieldsOf(verb, await this.#ask(verb, input, awaitsFiles ? () => this.#fetchedBytes() : undefined));
+    // A new version is confirmed only when another bolt has fetched it, which takes as long as its files need.
+    const isPatient = routes[verb].answers.some((kind) => kind === "published") && !this.hasTimeout;
+    const json = await this.#ask(verb, input, isPatient ? () => this.#isPassingOn() : undefined);
+    this.unconfirmed.note(verb, json);
+    return fieldsOf(verb, json);
   }
 
-  async #fetchedBytes(): Promise<number> {
-    const { bolts } = await this.ask("config-status", {});
-    return bolts.reduce((sum, { fetching }) => sum + (fetching?.heldBytes ?? 0), 0);
+  async #isPassingOn(): Promise<boolean> {
+    return (await this.ask("config-status", {})).isPassingOn === true;
   }
 
   /** A way to ask this server. If the token ends soon, a note says so once. */

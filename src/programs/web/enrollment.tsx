@@ -182,7 +182,7 @@ function revokeToken({ id: token, pattern }: Token): OrderDefinition<"token-revo
     input: () => ({ token }),
     command: () => commandFor("vigocli envoys token revoke", shortId(token)),
     preview: () => "No machine will be able to enroll with this token. Those that have enrolled stay.",
-    done: ({ unheard }) =>
-      `The token is revoked, at each bolt as soon as it hears of it.${unheard === undefined ? "" : ` ${unheardRevocationText(unheard)}`}`,
+    done: ({ unheard, unconfirmed }) =>
+      `The token is revoked, at each bolt as soon as it hears of it.${unheard === undefined || unconfirmed !== undefined ? "" : ` ${unheardRevocationText(unheard)}`}`,
   };
 }

@@ -2,15 +2,7 @@
 import type { JSX } from "preact";
 import type { EnvoyJson } from "../../adapters/status/envoy-json.ts";
 import type { PauseJson } from "../../adapters/status/pause-json.ts";
-import {
-  machinesText,
-  matchesText,
-  ownHoldText,
-  pauseText,
-  pauseWord,
-  unheardConsequences,
-  unheardText,
-} from "../../adapters/wording/pause-text.ts";
+import { machinesText, matchesText, ownHoldText, pauseText, pauseWord } from "../../adapters/wording/pause-text.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { commandFor, optionText } from "./command.ts";
@@ -19,6 +11,7 @@ import { Action } from "./orders/action.tsx";
 import type { Field, OrderDefinition } from "./orders/use-order.ts";
 import { Headings, Name, Part, State } from "./parts.tsx";
 import { When } from "./when.tsx";
+import { unheardText } from "../../adapters/wording/unconfirmed-text.ts";
 
 /** The page lists so many; the commands list more. */
 const listedMax = 100;
@@ -79,9 +72,7 @@ function Row({ of }: { of: PauseJson }): JSX.Element {
   );
 }
 
-/** `unheard` says what it means that a bolt has not confirmed the order. */
-function Outcome(props: { of: VerbAnswer<"config-freeze">; says: string; unheard?: string }): JSX.Element {
-  const { of, says, unheard } = props;
+function Outcome({ of, says }: { of: VerbAnswer<"config-freeze">; says: string }): JSX.Element {
   return (
     <>
       <p>
@@ -92,9 +83,9 @@ function Outcome(props: { of: VerbAnswer<"config-freeze">; says: string; unheard
           <State shape="warn">Still in force:</State> {pauseText(one)}
         </p>
       ))}
-      {of.missing.length > 0 && (
+      {of.dryRun && of.missing.length > 0 && (
         <p>
-          <State shape="warn">Not heard:</State> {of.missing.map(unheardText).join("; ")}. {unheard}
+          <State shape="warn">Not heard:</State> {of.missing.map(unheardText).join("; ")}.
         </p>
       )}
     </>
@@ -138,7 +129,7 @@ export const freeze: OrderDefinition<"config-freeze"> = {
       <Matches pattern={value("pattern")} />
     </>
   ),
-  done: (answer) => <Outcome of={answer} says="Frozen:" unheard={unheardConsequences.freeze} />,
+  done: (answer) => <Outcome of={answer} says="Frozen:" />,
 };
 
 export function hold({ envoy, hostname }: EnvoyJson): OrderDefinition<"envoy-hold"> {
@@ -175,7 +166,7 @@ function unfreeze(pause: PauseJson): OrderDefinition<"config-unfreeze"> {
     preview: (answer) => (
       <Outcome of={answer} says="These will get the live version, unless another freeze has them:" />
     ),
-    done: (answer) => <Outcome of={answer} says="Ended:" unheard={unheardConsequences.unfreeze} />,
+    done: (answer) => <Outcome of={answer} says="Ended:" />,
   };
 }
 
@@ -197,6 +188,6 @@ function release({ machines: hostname }: PauseJson, envoy: string): OrderDefinit
         }
       />
     ),
-    done: (answer) => <Outcome of={answer} says="Ended:" unheard={unheardConsequences.release} />,
+    done: (answer) => <Outcome of={answer} says="Ended:" />,
   };
 }

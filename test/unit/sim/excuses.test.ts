@@ -50,7 +50,14 @@ test("SM-9 order-not-passed-on excuses only an order that had no time to spread"
         const by = run.bolt("b2");
         const row = "f".repeat(64) as never;
         if (now === 200)
-          run.checker.facts.acknowledge({ what: "a pin", by, genesis: by.genesis() as never, row, admits: null });
+          run.checker.facts.acknowledge({
+            what: "a pin",
+            by,
+            genesis: by.genesis() as never,
+            row,
+            admits: null,
+            witnesses: [],
+          });
       },
     );
   expect(found(lostAt(260))).toContain("I2 lacks a pin");

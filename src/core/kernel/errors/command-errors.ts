@@ -104,6 +104,11 @@ export const commandErrors = {
     "The token is revoked, but something that was made with it may still be valid.",
     "see to what the command lists, then run it again",
   ],
+  ORDER_UNCONFIRMED: [
+    "partial",
+    "The order is in force at this bolt, but the other bolts that should have it have not confirmed that.",
+    "vigocli doctor; give an urgent order at a bolt that is cut off too",
+  ],
   PAUSE_AMBIGUOUS: ["invalid", "Several freezes are in force, and the order names none.", "vigocli config freezes"],
   PAUSE_UNCONFIRMED: [
     "partial",

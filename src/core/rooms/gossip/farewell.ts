@@ -61,7 +61,9 @@ const secondMemberWait = ofMs(300_000);
  * The word of a peer that is leaving too does not count, or both could fall silent. While its stream is open, its own
  * LEAVE may still be on the way to our disk.
  */
-export function onRowShown({ state }: GossipRoom, from: BoltId, row: SignedRow, { world }: GossipContext): void {
+export function onRowShown({ state }: GossipRoom, from: BoltId, row: SignedRow, ctx: GossipContext): void {
+  const { world } = ctx;
+  if (row.message.id === state.farewellRow) ctx.emit({ type: "farewell-stored" });
   if (!state.isLeavePending || world.links.has(from) || !isSeated(world.roster.view(), from)) return;
   if (!provesLeave(row, world)) return;
   const first = (state.leaveShown ??= { by: from, at: world.now });
@@ -97,6 +99,7 @@ export function onFarewell({ state }: GossipRoom, outcome: CallOutcome, farewell
     return sent.left.length > 0 ? showAdmission(to, sent.left, ctx) : offerLeave(to, "last offer", ctx);
   }
   const isKnown = reply.type === "accepted" || (reply.type === "refused" && reply.row !== null);
+  if (isKnown) ctx.emit({ type: "farewell-stored" });
   if (isKnown) state.isLeavePending = false;
   else if (sent.is === "first offer" && reply.type === "refused" && reply.refusal.code === "NOT_A_MEMBER") {
     const { roster, self } = ctx.world;

@@ -11,7 +11,7 @@
  */
 import { sameTexts } from "../../kernel/collections.ts";
 import { required } from "../../kernel/assert.ts";
-import type { BoltId } from "../../kernel/id.ts";
+import type { BoltId, RowId } from "../../kernel/id.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import { parseHostname, type Hostname } from "../../pattern/hostname.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
@@ -25,6 +25,7 @@ import { overlapRefusal, patternsRefusal } from "./claim-check.ts";
 import * as refusals from "./refusals.ts";
 import { isMember } from "./own-phase.ts";
 import { queueRow, type MembershipState, type MembershipContext, type MembershipRoom, type LogOrder } from "./state.ts";
+import { offerOf } from "../confirming.ts";
 
 type ClaimOrder = Extract<LogOrder, { type: "claim" }>;
 
@@ -171,7 +172,7 @@ export function onPin(
   const current = ctx.world.roster.view().pins.get(hostname);
   if (request.dryRun) return ctx.respond(call, { type: "pinned", hostname, bolt, row: null, dryRun: true });
   if (current !== undefined && current.bolt === bolt) {
-    return ctx.respond(call, { type: "pinned", hostname, bolt, row: current.row, dryRun: false });
+    return confirmPin({ call, hostname, bolt }, current.row, ctx);
   }
   const isQueued = queueRow(room.state, { type: "pin", call, hostname, bolt });
   if (!isQueued) ctx.refuse(call, refusals.busy);
@@ -208,7 +209,12 @@ export function draftPin({ hostname, bolt }: PinOrder, world: World): Outcome<Pi
 }
 
 /** The PIN is on disk and in the roster. */
-export function onPinned({ call, hostname, bolt }: PinOrder, row: SignedRow, ctx: MembershipContext): void {
-  ctx.note({ what: "pinned", detail: hostname });
-  ctx.respond(call, { type: "pinned", hostname, bolt, row: row.message.id, dryRun: false });
+export function onPinned(order: PinOrder, row: SignedRow, ctx: MembershipContext): void {
+  ctx.note({ what: "pinned", detail: order.hostname });
+  confirmPin(order, row.message.id, ctx);
+}
+
+function confirmPin({ call, hostname, bolt }: Omit<PinOrder, "type">, row: RowId, ctx: MembershipContext): void {
+  const answer = { type: "pinned", hostname, bolt, row, dryRun: false } as const;
+  ctx.confirm(call, answer, { needs: "one", requests: offerOf(ctx.world, row) });
 }

@@ -22,7 +22,7 @@ import { ofMs, toMs } from "../../kernel/time.ts";
 import type { AdminAnswer, AdminRequest } from "../../protocol/admin.ts";
 import { fetchRow, fetchMissing } from "../../roster/exchange.ts";
 import { findBolt, nameOf } from "../../roster/names.ts";
-import { rowLimits, type Return, type SignedRow, type Takeover } from "../../roster/row.ts";
+import { rowLimits, type Return, type SignedRow, type Takeover, type Remove } from "../../roster/row.ts";
 import { hasDeparted, type Member } from "../../roster/view.ts";
 import type { CallId, CallOutcome, World } from "../context.ts";
 import type { MemberReply } from "../gather.ts";
@@ -40,6 +40,7 @@ import {
   type LivenessProbe,
 } from "./state.ts";
 import { whyPairFull } from "./pairing.ts";
+import { offerOf } from "../confirming.ts";
 
 type TakeoverOrder = Extract<LogOrder, { type: "takeover" }>;
 type ReturnOrder = Extract<LogOrder, { type: "return" }>;
@@ -237,7 +238,8 @@ function answerReturned(
 ): void {
   if (requester.type === "peer") return ctx.respond(requester.call, { type: "returned", row, takeovers });
   const bolt = required(ctx.world.self, "a returned bolt has no key");
-  ctx.respond(requester.call, { type: "returned", bolt, row, takeovers, dryRun: row === null });
+  const answer = { type: "returned", bolt, row, takeovers, dryRun: row === null } as const;
+  ctx.confirm(requester.call, answer, { needs: "one", requests: row === null ? [] : offerOf(ctx.world, row) });
 }
 
 const timeout = ofMs(3_000);
@@ -247,7 +249,7 @@ const roundsMax = 4;
 export function answerRemoteOrder(remote: RemoteOrder, ctx: MembershipContext): void {
   const { roster, storeFailed } = ctx.world;
   const row = roster.get(remote.row);
-  if (row !== undefined) return ctx.respond(remote.call, answerBy(row, remote, ctx.world));
+  if (row !== undefined) return answerBy(row, remote, ctx);
   const fetch = remote.rounds === 0 ? fetchRow(roster, remote.row, remote.by) : fetchMissing(roster);
   if (fetch === undefined || remote.rounds >= roundsMax || storeFailed !== null) return answerUncertain(remote, ctx);
   const next = { ...remote, rounds: remote.rounds + 1 };
@@ -265,31 +267,34 @@ export function onRemoteRow(outcome: CallOutcome, remote: RemoteOrder, ctx: Memb
 
 /** Reports that the order may or may not have been carried out, because its row could not be obtained. */
 export function answerUncertain({ call, order, by }: RemoteOrder, ctx: MembershipContext): void {
-  ctx.refuse(call, uncertainRefusal(order, nameOf(ctx.world, by)));
+  const name = nameOf(ctx.world, by);
+  ctx.refuse(
+    call,
+    order.type === "remove" ? refusals.removeUncertain(name, order.target) : refusals.returnUncertain(name),
+  );
 }
 
-function uncertainRefusal(order: RemoteOrder["order"], name: string): Refusal {
-  return order.type === "remove" ? refusals.removeUncertain(name, order.target) : refusals.returnUncertain(name);
+/** Answers the operator, if the row really is the ordered one and by that bolt; otherwise "uncertain". */
+function answerBy(row: SignedRow, remote: RemoteOrder, ctx: MembershipContext): void {
+  const { call, order, by } = remote;
+  const { id, origin, body } = row.message;
+  if (origin === by && order.type === "remove" && body.kind === "remove" && body.target === order.target)
+    confirmRemoval(call, row, order.notAsked, ctx);
+  else if (origin === by && order.type === "return" && body.kind === "return")
+    ctx.respond(call, { type: "returned", bolt: by, row: id, takeovers: body.takeovers, dryRun: false });
+  else answerUncertain(remote, ctx);
 }
 
-/** The answer for the operator, if the row really is the ordered one and by that bolt; otherwise "uncertain". */
-function answerBy({ message }: SignedRow, { order, by }: RemoteOrder, world: World): AdminAnswer {
-  const { id, origin, body } = message;
-  if (origin === by && order.type === "remove" && body.kind === "remove" && body.target === order.target) {
-    const { target, notAsked } = order;
-    return {
-      type: "removed",
-      target,
-      row: id,
-      by,
-      cut: body.cut,
-      notAsked,
-      waiting: world.machines.leftBy(target),
-      dryRun: false,
-    };
-  }
-  if (origin === by && order.type === "return" && body.kind === "return") {
-    return { type: "returned", bolt: by, row: id, takeovers: body.takeovers, dryRun: false };
-  }
-  return { type: "refused", refusal: uncertainRefusal(order, nameOf(world, by)), row: null };
+/** Answers the removal of a bolt, whose REMOVE is on this disk. */
+export function confirmRemoval(
+  call: CallId,
+  row: SignedRow,
+  notAsked: readonly string[],
+  ctx: MembershipContext,
+): void {
+  const { id, origin: by, body } = row.message;
+  const { target, cut } = body as Remove;
+  const waiting = ctx.world.machines.leftBy(target);
+  const answer = { type: "removed", target, row: id, by, cut, notAsked, waiting, dryRun: false } as const;
+  ctx.confirm(call, answer, { needs: "all", requests: offerOf(ctx.world, id) });
 }

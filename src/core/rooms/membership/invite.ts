@@ -9,7 +9,7 @@ import type { BoltId, RowId } from "../../kernel/id.ts";
 import { sorted } from "../../kernel/collections.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import type { Secret } from "../../kernel/verified.ts";
-import type { AdminAnswer, AdminRequest } from "../../protocol/admin.ts";
+import type { AdminRequest, AdminAnswer } from "../../protocol/admin.ts";
 import type { InviteReport } from "../../protocol/membership.ts";
 import { nameOf } from "../../roster/names.ts";
 import { compareRows, type Mint, type Revoke, type SignedRow } from "../../roster/row.ts";
@@ -30,6 +30,7 @@ import {
   type LogOrder,
 } from "./state.ts";
 import { ownSpannerId, whyPairFull } from "./pairing.ts";
+import { offerOf } from "../confirming.ts";
 
 type MintOrder = Extract<LogOrder, { type: "mint" }>;
 type RevokeOrder = Extract<LogOrder, { type: "revoke" }>;
@@ -157,9 +158,7 @@ export function onRevoke(
   const invite = found.value;
   const refusal = revokeRefusal(invite, ctx.world);
   if (refusal !== null) return ctx.refuse(call, refusal);
-  if (request.dryRun || invite.revoked !== null) {
-    return ctx.respond(call, revokedAnswer(invite, room, ctx.world, request.dryRun));
-  }
+  if (request.dryRun || invite.revoked !== null) return answerRevoked(call, invite, request.dryRun, room, ctx);
   const isQueued = queueRow(room.state, { type: "revoke", call, mint: invite.mint });
   if (!isQueued) ctx.refuse(call, refusals.busy);
 }
@@ -192,8 +191,16 @@ function notTheMinter({ mint, minter, bound }: Invite, world: World): Refusal {
   return { ...refusal, message, next };
 }
 
-function revokedAnswer(invite: Invite, room: MembershipRoom, world: World, dryRun: boolean): AdminAnswer {
-  return { type: "revoked", invite: inviteReport(invite, world, room.neighbors), dryRun };
+function answerRevoked(
+  call: CallId,
+  invite: Invite,
+  dryRun: boolean,
+  room: MembershipRoom,
+  ctx: MembershipContext,
+): void {
+  const answer = { type: "revoked", invite: inviteReport(invite, ctx.world, room.neighbors), dryRun } as const;
+  if (dryRun) ctx.respond(call, answer);
+  else ctx.confirm(call, answer, { needs: "all", requests: offerOf(ctx.world, invite.revoked) });
 }
 
 /** The REVOKE to write; an invite spent in the meantime is not revoked. */
@@ -210,7 +217,7 @@ export function onRevoked(order: RevokeOrder, room: MembershipRoom, ctx: Members
     "a minted invite is missing from the roster",
   );
   ctx.note({ what: "revoked", detail: order.mint satisfies RowId });
-  ctx.respond(order.call, revokedAnswer(invite, room, ctx.world, false));
+  answerRevoked(order.call, invite, false, room, ctx);
 }
 
 /** `spanner invite list`, oldest first. */

@@ -16,6 +16,7 @@ import { queueRow, type MembershipContext, type MembershipRoom, type LogOrder, t
 import { whyLost } from "./lost-database.ts";
 import * as refusals from "./refusals.ts";
 import { isMember, standingOf } from "./own-phase.ts";
+import { offerOf } from "../confirming.ts";
 
 type LeaveOrder = Extract<LogOrder, { type: "leave" }>;
 
@@ -95,8 +96,10 @@ export function onLeaveSettled(
 ): void {
   room.state.change = { phase: "idle" };
   if (!outcome.ok) return ctx.refuse(order.call, outcome.refusal);
-  ctx.note({ what: "left", detail: outcome.value.message.id });
-  ctx.respond(order.call, { type: "left", row: outcome.value.message.id, journalKeptBy: order.keepers, dryRun: false });
+  const row = outcome.value.message.id;
+  ctx.note({ what: "left", detail: row });
+  const answer = { type: "left", row, journalKeptBy: order.keepers, dryRun: false } as const;
+  ctx.confirm(order.call, answer, { needs: "one", requests: offerOf(ctx.world, row) });
 }
 
 /** Signs the consent of this server, which was never a member, to succeed a leaving one. */

@@ -17,6 +17,7 @@ import { whyNoWrites } from "../storage.ts";
 import * as refusals from "./refusals.ts";
 import { isMember } from "./own-phase.ts";
 import { queueRow, type LogOrder, type MembershipContext, type MembershipRoom } from "./state.ts";
+import { offerOf } from "../confirming.ts";
 
 type RecoveryOrder = Extract<LogOrder, { type: "recovery" }>;
 
@@ -118,7 +119,10 @@ export function onRecoverySettled(order: RecoveryOrder, outcome: Outcome<SignedR
   const { key } = order.request;
   if (!outcome.ok) return ctx.refuse(order.call, outcome.refusal);
   if (ctx.world.roster.view().recoveryKey !== key) return ctx.refuse(order.call, changed);
-  ctx.respond(order.call, { type: "recovery-replaced", key, row: outcome.value.message.id, dryRun: false });
+  const row = outcome.value.message.id;
+  // It revokes the former key.
+  const answer = { type: "recovery-replaced", key, row, dryRun: false } as const;
+  ctx.confirm(order.call, answer, { needs: "all", requests: offerOf(ctx.world, row) });
 }
 
 /** Logs each use or replacement of the recovery key. Every bolt does so, as the one that was asked may be stolen. */

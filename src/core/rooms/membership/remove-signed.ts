@@ -6,6 +6,7 @@ import type { Remove, Row, SignedRow } from "../../roster/row.ts";
 import type { CallId, World } from "../context.ts";
 import { removeRefusal } from "./remove.ts";
 import type { MembershipContext } from "./state.ts";
+import { confirmRemoval } from "./declare-dead.ts";
 
 export function onSignedRemoval(
   call: CallId,
@@ -30,7 +31,8 @@ function whyNot(row: Row, world: World): Refusal | null {
 export function answerSignedRemoval(call: CallId, row: SignedRow, dryRun: boolean, ctx: MembershipContext): void {
   const { id, origin: by, body } = row.message;
   const { target, cut } = body as Remove;
-  if (!dryRun) ctx.note({ what: "removed", about: target, detail: id });
   const waiting = ctx.world.machines.leftBy(target);
-  ctx.respond(call, { type: "removed", target, row: dryRun ? null : id, by, cut, notAsked: [], waiting, dryRun });
+  if (dryRun) return ctx.respond(call, { type: "removed", target, row: null, by, cut, notAsked: [], waiting, dryRun });
+  ctx.note({ what: "removed", about: target, detail: id });
+  confirmRemoval(call, row, [], ctx);
 }

@@ -40,7 +40,7 @@ import {
   type Recovery,
   type Removal,
 } from "./state.ts";
-import { answerRemoteOrder } from "./declare-dead.ts";
+import { answerRemoteOrder, confirmRemoval } from "./declare-dead.ts";
 import { encodeRow } from "../../roster/row-codec.ts";
 import { isWithinHeads } from "../../roster/ancestry.ts";
 import { previewCut } from "./cut-preview.ts";
@@ -190,7 +190,7 @@ export function draftRemove(order: RemoveOrder, world: World): Outcome<Remove> {
 /** The REMOVE is on disk, or could not be written. */
 export function onRemoveSettled(order: RemoveOrder, outcome: Outcome<SignedRow>, ctx: MembershipContext): void {
   if (!outcome.ok) return refuse(order.requester, outcome.refusal, ctx);
-  const { id, origin, body } = outcome.value.message;
+  const { id } = outcome.value.message;
   ctx.note({ what: "removed", about: order.target, detail: id });
   const { requester, notAsked } = order;
   if (requester.type === "peer") {
@@ -199,16 +199,7 @@ export function onRemoveSettled(order: RemoveOrder, outcome: Outcome<SignedRow>,
       notAsked.length > 0 ? { type: "removed-unasked", row: id, notAsked } : { type: "removed", row: id },
     );
   }
-  ctx.respond(requester.call, {
-    type: "removed",
-    target: order.target,
-    row: id,
-    by: origin,
-    cut: body.kind === "remove" ? body.cut : [],
-    notAsked,
-    waiting: ctx.world.machines.leftBy(order.target),
-    dryRun: false,
-  });
+  confirmRemoval(requester.call, outcome.value, notAsked, ctx);
 }
 
 /** Relays the removal to the oldest linked member that is older than the target. */

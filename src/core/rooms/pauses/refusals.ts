@@ -2,7 +2,7 @@
 import type { Refusal } from "../../kernel/refusal.ts";
 import { pauseLimits } from "../../roster/pause-rows.ts";
 
-export const busy: Refusal = { code: "BUSY", message: "Too many such orders are under way here.", retryAfterS: 2 };
+export const busy: Refusal = { code: "BUSY", message: "Too many bolts wait for a row here.", retryAfterS: 2 };
 
 export const reasonTooLong: Refusal = {
   code: "REQUEST_INVALID",

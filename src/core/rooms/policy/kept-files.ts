@@ -24,7 +24,6 @@ export function initialFiles(
   const index = savedIndex(settings);
   const files: FilesState = {
     indexed: [...index.keys()],
-    awaited: new Map(),
     named: new Map(),
     held: new Set(held),
     importing: new Map(),
@@ -99,7 +98,7 @@ export function keepFiles(room: PolicyRoom, accepted: readonly PolicyVersion[], 
   for (const digest of files.unavailable.keys()) if (!files.wanted.has(digest)) files.unavailable.delete(digest);
   beginRound(files);
   // The newest policy may name any of the files, so none is deleted while it is on its way, or this build cannot read it.
-  // A primary may already have confirmed the publish because its standby had them (SB-39).
+  // Its bolt may already have confirmed the publish because this one had them (BO-101).
   const isAwaited = newest !== undefined && !room.held.has(newest);
   if (!isAwaited && files.named.get(trees[0] ?? "") !== null) removeUnwanted(room, publishing, ctx);
 }

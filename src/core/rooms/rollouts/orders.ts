@@ -10,6 +10,7 @@ import { quotable } from "./suspects.ts";
 import type { Scene } from "./rollout.ts";
 import type { RolloutsContext } from "./state.ts";
 import { presentWave, statusOf } from "./status.ts";
+import { offerOf } from "../confirming.ts";
 
 type Order = Extract<RolloutRequest, { type: "rollout-halt" | "rollout-resume" | "rollout-skip" }>;
 
@@ -35,8 +36,12 @@ export function takeOrder(
   const noWrites = isNew ? whyNoAct(scene) : null;
   if (noWrites !== null) return ctx.refuse(call, noWrites);
   const { dryRun } = order;
-  if (!isNew || dryRun) return ctx.respond(call, { type: "rollout-ordered", rollout: statusOf(scene), isNew, dryRun });
-  scene.room.state.ordered.set(call, statusOf(scene));
+  const answer = { type: "rollout-ordered", rollout: statusOf(scene), isNew, dryRun } as const;
+  if (dryRun) return ctx.respond(call, answer);
+  const needs = order.type === "rollout-halt" ? "all" : "one";
+  const halt = needs === "all" ? scene.orders.halts.find(({ cause }) => cause === "order") : undefined;
+  if (!isNew) return ctx.confirm(call, answer, { needs, requests: offerOf(scene.world, halt?.id) });
+  scene.room.state.ordered.set(call, { rollout: answer.rollout, needs });
   for (const [at, act] of acts.value.entries()) writeAct(scene, act, at === acts.value.length - 1 ? call : null, ctx);
 }
 

@@ -258,8 +258,7 @@ async function end(one: MadeJson, { cascade, dryRun, by, order }: Search): Promi
     : kind === "invite"
       ? order("invite-revoke", { invite: id, dryRun })
       : order("token-revoke", { token: id, terms: null, dryRun }));
-  const unheard = answer.answer === "voucher-revoked" ? answer.unheard : undefined;
-  const why = unheard === undefined ? null : unheardRevocationText(unheard);
+  const why = "unconfirmed" in answer ? unheardRevocationText(answer.unconfirmed.map((bolt) => bolt.name)) : null;
   if (answer.answer !== "refused") return { ...one, state: "revoked", why, next: null };
   return { ...stays(one, answer.refusal.message), next: answer.refusal.next ?? one.next };
 }

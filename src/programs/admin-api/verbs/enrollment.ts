@@ -11,7 +11,7 @@ import { enrollmentTokenLimits } from "../../../core/protocol/enrollment-tokens.
 import { encodeToken } from "../../../core/wire/token-text.ts";
 import { isStranger } from "../questions/foreign-token.ts";
 import { answer, verb, type CoreAnswer } from "../verb.ts";
-import { bolt, createdBy, dryRun, envoy, hex, key, maybe, noInput, rowId } from "./fields.ts";
+import { bolt, createdBy, dryRun, envoy, hex, key, maybe, noInput, rowId, unconfirmed } from "./fields.ts";
 import { goneReasons } from "../../../core/protocol/unserved.ts";
 import { checkBan, namesAt } from "../questions/mistyped-ban.ts";
 import { isBannable } from "../../../core/pattern/ephemeral.ts";
@@ -45,6 +45,7 @@ const takenOutSchema = answer("taken-out", {
   hostname: z.string(),
   kind: z.enum(["remove", "replace"]),
   dryRun: z.boolean(),
+  unconfirmed,
 });
 
 const tokenId = z.string().min(1).max(64).describe("A token: its id or the beginning of it.");
@@ -64,10 +65,11 @@ const madeSchema = answer("voucher", {
     .exactOptional()
     .describe("What the dry run of a renewal would have made."),
   dryRun: z.boolean(),
+  unconfirmed,
 });
 
-function madeJson({ token, endpoints: doors, lines, terms, dryRun }: CoreAnswer<"token-created">) {
-  const common = { doors, dryRun, ...(lines && { lines }), ...(terms && { terms }) };
+function madeJson({ token, endpoints: doors, ...rest }: CoreAnswer<"token-created">) {
+  const common = { doors, ...rest };
   if (token === null) return { ...common, voucher: null, token: null };
   const { pattern, count, expiresMs } = token.message;
   const voucher = { id: enrollmentTokenId(token), pattern, count, expiresMs };
@@ -176,13 +178,14 @@ export const enrollmentVerbs = {
         .optional()
         .describe("The bolts that have not confirmed the revocation, and may still accept the token."),
       dryRun: z.boolean(),
+      unconfirmed,
     }),
     request: async (input, { ask }): Promise<Outcome<AdminRequest>> =>
       input.terms !== null && (await isStranger(input.terms.issuer, ask))
         ? refused(foreignTokenRefusal(input.terms.id))
         : done({ type: "token-revoke", ...input }),
     from: "token-revoked",
-    json: ({ token, unheard, dryRun }) => ({ voucher: token, ...(unheard && { unheard }), dryRun }),
+    json: ({ token, ...rest }) => ({ voucher: token, ...rest }),
   }),
   "token-envoys": verb({
     route: "GET /envoys/tokens/{token}/envoys",
@@ -257,6 +260,7 @@ export const enrollmentVerbs = {
       name: z.string(),
       missing: strings.describe("The bolts that have not confirmed the ban."),
       dryRun: z.boolean(),
+      unconfirmed,
     }),
     request: async (input, { ask }): Promise<Outcome<AdminRequest>> => {
       const checked = isBannable(input.name.toLowerCase()) ? await checkBan(input.name, namesAt(ask)) : null;
@@ -279,6 +283,7 @@ export const enrollmentVerbs = {
         .array(z.object({ envoy: z.string(), hostname: z.string(), isNameTaken: z.boolean() }))
         .describe("The first 1,000. One whose hostname another key has stays removed."),
       dryRun: z.boolean(),
+      unconfirmed,
     }),
     request: (input) => ({ type: "removals-undo", ...input }),
   }),

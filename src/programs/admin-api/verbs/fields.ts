@@ -4,6 +4,7 @@ import { sourceSchema, type SourceJson } from "../../../adapters/status/envoy-js
 import { envoyNaming } from "../../../core/fleet-model/record.ts";
 import { parseBoltId, parseRowId } from "../../../core/kernel/id.ts";
 import type { EnvoySource } from "../../../core/protocol/envoys.ts";
+import { unheardReasons } from "../../../core/protocol/confirmation.ts";
 
 /** A field of an input that is null when it is left out. */
 export function maybe<Field extends z.ZodType>(field: Field): z.ZodDefault<z.ZodNullable<Field>> {
@@ -41,6 +42,21 @@ export const writtenRow = {
   row: z.string().nullable().describe("The id of the row that was written; null if none was, as in a dry run."),
   dryRun: z.boolean(),
 };
+
+export const unheardBolts = z.array(
+  z
+    .object({
+      bolt: z.string(),
+      name: z.string(),
+      why: z.enum(unheardReasons).describe("`clock`: it has the freeze or hold, which by its clock is over."),
+      detail: z.string().exactOptional().describe("What it has said, or the file that it lacks."),
+    })
+    .meta({ id: "UnheardBolt", description: "A member that has not confirmed an order." }),
+);
+
+export const unconfirmed = unheardBolts
+  .exactOptional()
+  .describe("The order is in force, but not safe: these members have not stored it. Left out if it is confirmed.");
 
 /** One of several bolts that were asked. */
 export const askedBolt = {

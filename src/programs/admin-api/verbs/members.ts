@@ -12,7 +12,7 @@ import { refused, type Refusal } from "../../../core/kernel/refusal.ts";
 import { toMs } from "../../../core/kernel/time.ts";
 import { decodeBundle, encodeBundle } from "../../../core/wire/bundle.ts";
 import { answer, verb } from "../verb.ts";
-import { bolt, createdBy, cut, dryRun, hex, key, maybe, noInput, rowId, writtenRow } from "./fields.ts";
+import { bolt, createdBy, cut, dryRun, hex, key, maybe, noInput, rowId, writtenRow, unconfirmed } from "./fields.ts";
 import { removedSchema, weakRecoveryKey } from "./recovery.ts";
 import { boundSchema } from "./refusal.ts";
 import { fromMail } from "../../../adapters/input/mail.ts";
@@ -121,7 +121,7 @@ export const memberVerbs = {
     role: "owner",
     about: "Withdraws an invite.",
     input: z.strictObject({ invite, dryRun }),
-    output: answer("revoked", { invite: inviteSchema, dryRun: z.boolean() }),
+    output: answer("revoked", { invite: inviteSchema, dryRun: z.boolean(), unconfirmed }),
     request: (input) => ({ type: "invite-revoke", ...input }),
   }),
   join: verb({
@@ -168,6 +168,7 @@ export const memberVerbs = {
     output: answer("left", {
       ...writtenRow,
       journalKeptBy: z.array(z.string()).exactOptional().describe("The bolts that have taken this one's journal."),
+      unconfirmed,
     }),
     request: ({ successor, dryRun }) => ({
       type: "leave",

@@ -4,10 +4,9 @@ import { pauseSchema } from "../../../adapters/status/pause-json.ts";
 import { duration } from "../../../adapters/yaml/amounts.ts";
 import { toMs } from "../../../core/kernel/time.ts";
 import { patternLimit } from "../../../core/pattern/glob.ts";
-import { unheardReasons } from "../../../core/protocol/pauses.ts";
 import { pauseLimits } from "../../../core/roster/pause-rows.ts";
 import { answer, verb } from "../verb.ts";
-import { dryRun, envoy, maybe, noInput } from "./fields.ts";
+import { dryRun, envoy, maybe, noInput, unconfirmed, unheardBolts } from "./fields.ts";
 
 const reason = z
   .string()
@@ -21,10 +20,9 @@ const pattern = z.string().min(1).max(patternLimit);
 const orderedSchema = answer("pause-ordered", {
   pauses: z.array(pauseSchema).describe("Those that the order begins or ends; none if there was nothing to end."),
   left: z.array(pauseSchema).describe("After an end: the other freezes, or the machine's own hold."),
-  missing: z
-    .array(z.object({ bolt: z.string(), name: z.string(), why: z.enum(unheardReasons) }))
-    .describe("The bolts that do not follow the order yet. `clock`: by theirs it is over."),
+  missing: unheardBolts.describe("The bolts that do not follow the order yet; in a dry run, those out of reach."),
   dryRun: z.boolean(),
+  unconfirmed,
 });
 
 export const pauseVerbs = {

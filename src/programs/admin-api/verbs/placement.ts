@@ -5,7 +5,7 @@ import { strings, type Json } from "../../../adapters/status/json.ts";
 import type { AdminRequest } from "../../../core/protocol/admin.ts";
 import { drainLimits } from "../../../core/protocol/moves.ts";
 import { answer, verb } from "../verb.ts";
-import { askedBolt, bolt, dryRun, envoy, maybe, noInput, writtenRow } from "./fields.ts";
+import { askedBolt, bolt, dryRun, envoy, maybe, noInput, writtenRow, unconfirmed } from "./fields.ts";
 import { unservedReasons } from "../../../core/protocol/unserved.ts";
 
 /** The bolt that a hostname is pinned to. */
@@ -92,7 +92,12 @@ const rebalanceSchema = answer("rebalance", {
   bolts: z.array(z.object({ ...askedBolt, report: movesSchema.nullable() })),
   complete: z.boolean(),
 });
-const pinnedSchema = answer("pinned", { hostname: z.string(), bolt: z.string().nullable(), ...writtenRow });
+const pinnedSchema = answer("pinned", {
+  hostname: z.string(),
+  bolt: z.string().nullable(),
+  ...writtenRow,
+  unconfirmed,
+});
 
 const hostname = z.string().min(1).max(1_000).describe("A hostname.");
 const rate = z

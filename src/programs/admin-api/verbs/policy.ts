@@ -20,7 +20,7 @@ import { findMachine } from "../questions/named-machine.ts";
 import type { RequestTools, Warned } from "../server-parts.ts";
 import { answer, serverVerb, verb } from "../verb.ts";
 import { bytesOfHex, hexOfBytes } from "../words.ts";
-import { askedBolt, cursor, dryRun, noInput } from "./fields.ts";
+import { askedBolt, cursor, dryRun, noInput, unconfirmed } from "./fields.ts";
 import { pausesBriefSchema } from "../../../adapters/status/pause-json.ts";
 import { commitPattern, joinComment } from "../../../core/protocol/version-comment.ts";
 import { keptPolicies } from "../../../core/rooms/policy/history.ts";
@@ -287,6 +287,7 @@ export const publishedSchema = answer("published", {
   behind: behindSchema
     .exactOptional()
     .describe("The bolts and machines that are too old to read the policy, and keep the one before."),
+  unconfirmed,
 });
 
 const machineSchema = z.object({
@@ -533,6 +534,7 @@ export const policyVerbs = {
     output: answer("policy-status", {
       live: policySchema.nullable().describe("The live version by this bolt; null before anything was published."),
       ahead: aheadSchema.exactOptional(),
+      isPassingOn: z.literal(true).exactOptional().describe("A publish at this bolt waits for another to fetch it."),
       bolts: z.array(
         z.object({
           ...askedBolt,

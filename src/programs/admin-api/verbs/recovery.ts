@@ -11,7 +11,7 @@ import { rowLimits } from "../../../core/roster/row.ts";
 import { checkRow } from "../../../core/wire/rows.ts";
 import type { Verifier } from "../../../core/wire/signatures.ts";
 import { answer, verb } from "../verb.ts";
-import { bolt, cut, dryRun, hex, key, noInput, rowId, writtenRow } from "./fields.ts";
+import { bolt, cut, dryRun, hex, key, noInput, rowId, writtenRow, unconfirmed } from "./fields.ts";
 
 const cutPreviewSchema = z.object({
   bolts: z
@@ -44,6 +44,7 @@ export const removedSchema = answer("removed", {
     .describe("The machines that it leaves without a bolt; null if no list of them is held."),
   preview: cutPreviewSchema.exactOptional().describe("What the given cut undoes; only in a dry run."),
   ...writtenRow,
+  unconfirmed,
 });
 
 const formerKeySchema = z.object({
@@ -84,7 +85,7 @@ export const recoveryVerbs = {
       dryRun,
     }),
     secretInputs: ["consent"],
-    output: answer("recovery-replaced", { key: z.string(), ...writtenRow }),
+    output: answer("recovery-replaced", { key: z.string(), ...writtenRow, unconfirmed }),
     request: (input, { signatures }) => {
       const consent = input.consent === null ? null : fromHex(input.consent);
       const signed = inDomain(replacementDomain, replacementBytes(input.genesis, input.by, input));

@@ -5,7 +5,7 @@
 import { z } from "zod";
 import { rolloutSchema } from "../../../adapters/status/rollout-json.ts";
 import { answer, verb } from "../verb.ts";
-import { bolt, dryRun, noInput } from "./fields.ts";
+import { bolt, dryRun, noInput, unconfirmed } from "./fields.ts";
 import { message, publishedSchema } from "./policy.ts";
 
 const version = z.int().positive().optional().describe("Refuse the order unless this version is being rolled out.");
@@ -14,6 +14,7 @@ const orderedSchema = answer("rollout-ordered", {
   rollout: rolloutSchema,
   isNew: z.boolean().describe("False if there was nothing to do."),
   dryRun: z.boolean(),
+  unconfirmed,
 });
 
 export const rolloutVerbs = {

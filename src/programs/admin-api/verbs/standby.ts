@@ -3,7 +3,7 @@ import { z } from "zod";
 import { strings } from "../../../adapters/status/json.ts";
 import { copiedTables } from "../../../core/protocol/copy.ts";
 import { answer, verb } from "../verb.ts";
-import { bolt, dryRun, maybe, writtenRow } from "./fields.ts";
+import { bolt, dryRun, maybe, writtenRow, unconfirmed } from "./fields.ts";
 
 export const standbyVerbs = {
   "peer-check": verb({
@@ -64,7 +64,7 @@ export const standbyVerbs = {
     role: "owner",
     about: "Lifts the fence of a bolt that is back.",
     input: z.strictObject({ bolt, dryRun }),
-    output: answer("returned", { bolt: z.string(), takeovers: strings, ...writtenRow }),
+    output: answer("returned", { bolt: z.string(), takeovers: strings, ...writtenRow, unconfirmed }),
     request: (input) => ({ type: "return", ...input }),
   }),
 };

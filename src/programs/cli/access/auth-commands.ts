@@ -141,7 +141,7 @@ function addRevoke(group: Command, host: CliHost): void {
     for (const line of [...madeLines(revoked), ...signInLines(revoked)]) session.note(line);
     if ((signIns?.missing ?? []).length > 0 && !dryRun)
       throw new Refused(incomplete(info.name, "The person may still be signed in at some bolts."));
-    const isLeft = made.some(({ state }) => state === "valid") || gaps.length > 0;
+    const isLeft = made.some(({ state, why }) => state === "valid" || why !== null) || gaps.length > 0;
     const left = `${signIns ? "The person is signed out, but something that they made" : "The token is revoked, but something that was made with it"} may still be valid.`;
     if (cascade && isLeft && !dryRun) throw new Refused(incomplete(info.name, left));
   });

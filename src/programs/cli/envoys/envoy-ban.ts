@@ -22,8 +22,9 @@ export async function banAndShow(session: Session, text: string, dryRun: boolean
   noteUnenforced(session, answer);
 }
 
-export function noteUnenforced(session: Session, { missing }: Answer<"envoy-ban">): void {
-  if (missing.length === 0) return;
+/** For bolts that are declared dead, which an order does not wait for. */
+export function noteUnenforced(session: Session, { missing, unconfirmed }: Answer<"envoy-ban">): void {
+  if (missing.length === 0 || unconfirmed !== undefined) return;
   session.note(
     `Warning: the ban is not yet in force on ${missing.join(", ")}, which did not answer or needs an upgrade.`,
   );

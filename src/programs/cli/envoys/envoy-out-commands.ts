@@ -114,7 +114,7 @@ async function takeOut(session: Session, kind: TakeOutKind, name: string, dryRun
     json,
     name: hostname,
   });
-  if (missing.length > 0) {
+  if (missing.length > 0 && out.unconfirmed === undefined) {
     session.note(
       `${missing.join(", ")} did not answer, and may serve this envoy until it hears of the removal from another bolt.`,
     );

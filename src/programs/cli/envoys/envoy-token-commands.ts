@@ -247,7 +247,7 @@ function addRevoke(group: Command, host: CliHost): void {
       await session.confirm(`Withdraw the token ${terms === null ? token : shortId(token)}${too} for good?`, dryRun);
       // The ban goes first: it needs the higher role, and keeps new machines out too.
       const ban = name === null ? null : await session.ask("envoy-ban", { name, dryRun });
-      const { voucher, unheard } = await session.ask("token-revoke", { token, terms, dryRun });
+      const { voucher, unheard, unconfirmed } = await session.ask("token-revoke", { token, terms, dryRun });
       showOutcome(session, {
         would: `withdraw the token ${shortId(voucher.id)} for ${voucher.pattern}${too}`,
         done: `Token ${shortId(voucher.id)} is revoked. Each bolt refuses the token as soon as the revocation reaches that bolt.${ban === null ? "" : " Its machines are shut out."}`,
@@ -260,7 +260,9 @@ function addRevoke(group: Command, host: CliHost): void {
         json: { voucher, ...(unheard && { unheard }), ...(ban && { ban: { name: ban.name, missing: ban.missing } }) },
         name: voucher.id,
       });
-      if (unheard !== undefined) session.note(`Warning: ${unheardRevocationText(unheard)}`);
+      // A bolt that is declared dead is not waited for, but may be running.
+      if (unheard !== undefined && unconfirmed === undefined)
+        session.note(`Warning: ${unheardRevocationText(unheard)}`);
       if (ban !== null) noteUnenforced(session, ban);
     },
   );
@@ -338,7 +340,14 @@ async function handOut(
   const { voucher, doors, install, lines } = answer;
   const pattern = withoutTag((voucher ?? answer.terms)?.pattern ?? typed);
   const would = wouldOf(answer);
-  const json = { voucher, doors, token: shown, ...(lines && { lines }), ...dryRunFields(dryRun, would) };
+  const json = {
+    voucher,
+    doors,
+    token: shown,
+    ...(lines && { lines }),
+    ...dryRunFields(dryRun, would),
+    ...session.unconfirmed.field(),
+  };
   if (!session.isTable) session.showFacts([], json, shown ?? voucher?.id ?? "");
   const owners = await ownersOf(session, globOfToken(pattern));
   for (const warning of lineWarnings(lines)) session.note(warning);

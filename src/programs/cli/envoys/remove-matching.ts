@@ -180,7 +180,12 @@ function show(session: Session, removals: readonly Removal[], skipped: readonly 
     rows: removals,
     columns,
     nameOf: ({ hostname }) => hostname,
-    json: (envoys): RemovalsJson => ({ envoys, ...(skipped.length > 0 && { skipped }), ...more }),
+    json: (envoys): RemovalsJson => ({
+      envoys,
+      ...(skipped.length > 0 && { skipped }),
+      ...more,
+      ...session.unconfirmed.field(),
+    }),
     heading: dryRunLine(more),
   });
   session.note(dryRun ? dryRunNote(would) : `Taken out of the fleet: ${count}.`);

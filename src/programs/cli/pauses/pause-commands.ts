@@ -12,13 +12,12 @@ import {
   ownHoldText,
   pauseText,
   pauseWord,
-  unheardConsequences,
-  unheardText,
 } from "../../../adapters/wording/pause-text.ts";
 import { attachList, attachMutation, showOutcome, withExample, type DryRunFields } from "../actions.ts";
 import { envoyNames, nameForOrder } from "../envoys/envoy-names.ts";
 import type { CliHost } from "../host.ts";
 import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
+import { unheardText } from "../../../adapters/wording/unconfirmed-text.ts";
 
 type Ordered = Answer<"config-freeze">;
 
@@ -51,7 +50,6 @@ export function addFreezeCommands(config: Command, host: CliHost): void {
     const undo = ["vigocli config unfreeze", ...ordered.pauses.map(({ id }) => id)].join(" ");
     show(session, ordered, "frozen", `freeze ${machines}`, `Frozen: ${machines}. To undo, run ${undo}`);
     await noteIfNoneMatches(session, pattern);
-    throwIfUnheard(ordered, unheardConsequences.freeze);
   });
   const unfreeze = config
     .command("unfreeze")
@@ -64,7 +62,6 @@ export function addFreezeCommands(config: Command, host: CliHost): void {
     if (all && which !== undefined) throw badUsage("Specify a freeze or --all, not both.", which, "remove one");
     const ordered = await session.ask("config-unfreeze", { freeze: which ?? null, all, dryRun });
     showEnd(session, ordered, "freeze", "No freeze is in force here");
-    throwIfUnheard(ordered, unheardConsequences.unfreeze);
   });
   const list = config.command("freezes").description("The freezes in force: by whom, why and until when.");
   withExample(list, "vigocli config freezes");
@@ -99,7 +96,6 @@ export function addHoldCommands(envoys: Command, host: CliHost): void {
     const ordered = await session.ask("envoy-release", { envoy: await nameForOrder(session, name), dryRun });
     showEnd(session, ordered, "hold", "No hold was placed on this machine through a server");
     if (ordered.left.length > 0) session.note(ownHoldText);
-    throwIfUnheard(ordered, unheardConsequences.release);
   });
   const list = envoys.command("holds").description("The machines that are held: by whom, why and until when.");
   withExample(list, "vigocli envoys holds");
@@ -130,16 +126,6 @@ function showEnd(session: Session, ordered: Ordered, noun: string, needless: str
   const ended = countText(ordered.pauses.length, noun);
   if (ordered.pauses.length > 0) show(session, ordered, "ended", `end ${ended}`, `Ended ${ended}.`);
   else show(session, ordered, "ended", "end nothing", `${needless}; nothing was changed.`);
-}
-
-function throwIfUnheard({ missing, dryRun }: Ordered, consequence: string): void {
-  if (missing.length === 0 || dryRun) return;
-  throw new Refused({
-    code: "PAUSE_UNCONFIRMED",
-    message: `The order is stored, but ${countText(missing.length, "bolt")} did not confirm it. ${consequence}`,
-    value: missing.map(({ name }) => name).join(", "),
-    next: "if a bolt is cut off, repeat the command on that bolt",
-  });
 }
 
 /** The freeze stands even if nothing matches, since machines may come. */

@@ -102,6 +102,7 @@ async function runPublish(command: Command, session: Session, typed: PublishOpti
   const restage: Publisher["restage"] = ({ force: _, ...options }, live) => {
     const silent = new Session({ ...session.host, out: () => undefined, err: () => undefined }, command, { yes: true });
     silent.timeoutMs = session.timeoutMs;
+    silent.unconfirmed = session.unconfirmed;
     const git = { ...options.git, afterVersion: live.version };
     return publishPolicy(silent, { ...options, git, tree: live.tree, isRestaging: true });
   };

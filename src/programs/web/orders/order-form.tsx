@@ -11,6 +11,8 @@ import { printable } from "../printable.ts";
 import { session, whyForbidden } from "../session.ts";
 import { usePreview, useSending, type Failure, type Field, type OrderDefinition, type Stage } from "./use-order.ts";
 import { signInPaths } from "../../admin-api/words.ts";
+import { unconfirmedText } from "../../../adapters/wording/unconfirmed-text.ts";
+import type { VerbAnswer } from "../../admin-api/verbs.ts";
 
 interface FormProps<Verb extends PageOrder> {
   readonly order: OrderDefinition<Verb>;
@@ -187,6 +189,16 @@ function Failed({ failure, retry }: { failure: Failure; retry?: () => void }): J
   );
 }
 
+function Unconfirmed({ verb, answer }: { verb: PageOrder; answer: VerbAnswer<PageOrder> }): JSX.Element | null {
+  if (!("unconfirmed" in answer)) return null;
+  const { message, next } = unconfirmedText(verb, answer.unconfirmed);
+  return (
+    <p>
+      <State shape="warn">Not confirmed:</State> {message} Next: {next}.
+    </p>
+  );
+}
+
 function Ended<Verb extends PageOrder>({
   order,
   stage,
@@ -203,7 +215,10 @@ function Ended<Verb extends PageOrder>({
     <div class="order">
       <div class="preview" role="status" tabIndex={-1} ref={result}>
         {stage.is === "done" ? (
-          order.done(stage.answer)
+          <>
+            {order.done(stage.answer)}
+            <Unconfirmed verb={order.verb} answer={stage.answer} />
+          </>
         ) : (
           <p>
             <State shape="warn">It is not known whether the order was carried out:</State> the server restarted, or the

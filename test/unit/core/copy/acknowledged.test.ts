@@ -118,8 +118,8 @@ test("SB-39 a publish whose files do not arrive says so, also when repeated, unt
   const told = pair.primary.ask(request);
   pair.harness.run(1_000);
   pair.setSync(false);
-  pair.harness.run(300);
-  expect(told.answer).toMatchObject({ type: "published", version: 1 });
+  pair.harness.run(31_000);
+  expect(told.answer).toMatchObject({ type: "published", version: 1, unconfirmed: [{ name: "b" }] });
 });
 
 /** A policy with one resource for each of the files. */
@@ -205,7 +205,7 @@ test("SB-39 a standby that does not answer is not said to lack a file", () => {
   const pair = new HarnessPair();
   pair.harness.cut(pair.primary, pair.standby);
   const [answer] = timed(pair, publishing(pair.primary));
-  const message: unknown = expect.stringContaining("the standby does not answer");
+  const message: unknown = expect.stringContaining("it does not answer");
   expect(answer).toMatchObject({ refusal: { code: "STANDBY_AWAITED", message } });
 });
 

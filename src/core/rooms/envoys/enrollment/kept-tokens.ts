@@ -165,11 +165,12 @@ export function noteUsedToken(room: EnvoysRoom, token: SignedEnrollmentToken, ct
   else if (!mayBeForged && !wouldInherit(world.self, issuer, world)) tell(keep(room, [note], ctx), world.links, ctx);
 }
 
-/** Tells the keepers of a token that is on disk. */
-export function tellNewToken(room: EnvoysRoom, id: string, ctx: EnvoysContext): void {
+/** Tells the keepers of a token that is on disk, and returns its note. */
+export function tellNewToken(room: EnvoysRoom, id: string, ctx: EnvoysContext): readonly TokenNote[] {
   room.unsignedTokens.delete(id);
   const made = ownNotes(room, ctx.world).filter((one) => one.id === id);
   tell(made, ctx.world.links, ctx);
+  return made;
 }
 
 export function tellTokens(room: EnvoysRoom, peers: Iterable<BoltId>, ctx: EnvoysContext): void {
@@ -185,7 +186,7 @@ export function followKeepers(room: EnvoysRoom, ctx: EnvoysContext): void {
   tellTokens(room, ctx.world.links, ctx);
 }
 
-/** Takes the notes of a peer. Only an heir is believed that it is one. */
+/** Takes the notes of a peer, and answers once they are on disk. Only an heir is believed that it is one. */
 export function takeNotes(
   room: EnvoysRoom,
   call: CallId,
@@ -213,7 +214,10 @@ export function takeNotes(
     notes.filter(({ issuer }) => issuer === self),
     ctx,
   );
-  ctx.respond(call, { type: "accepted" });
+  const refusal = whyNoWrites(ctx.world);
+  // An empty commit ends after all before it.
+  if (refusal === null) ctx.store([], [], { type: "noted-tokens", call });
+  else ctx.refuse(call, refusal);
 }
 
 /** Takes back own tokens that a restore or a lost database has taken from the list. */

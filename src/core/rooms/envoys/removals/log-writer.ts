@@ -2,7 +2,7 @@
  * Writes this bolt's own entries into the removal log, one commit at a time. A process appends only to pages that it
  * has begun itself, so it may write at once after a restore, before it has its earlier pages back.
  *
- *   queued --signed and stored--> in the log --an operator waits--> offered to all linked members --> answered
+ *   queued --signed and stored--> in the log --an operator waits--> confirmed by all members
  *   expected from another bolt --not in the log after a while--> queued
  *
  * A bolt that has moved to another spanner signs all pages anew, because that spanner may not know their writers.
@@ -18,17 +18,14 @@ import {
   type PageHeader,
   type Removal,
   type RemovalEntry,
-  type RemovalPage,
 } from "../../../fleet-model/removal-page.ts";
-import { required } from "../../../kernel/assert.ts";
 import { concat } from "../../../kernel/bytes.ts";
 import type { BoltId } from "../../../kernel/id.ts";
 import { cover } from "../../../kernel/coverage.ts";
 import { after, ofMs, type Micros } from "../../../kernel/time.ts";
 import type { Draft, Signed } from "../../../protocol/durable.ts";
 import type { TakeOut } from "../../../protocol/moves.ts";
-import { nameOf } from "../../../roster/names.ts";
-import type { CallOutcome, World } from "../../context.ts";
+import type { World } from "../../context.ts";
 import { failedWrite, whyNoWrites } from "../../storage.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 import { noteNews, takeEntries } from "./exchange.ts";
@@ -40,7 +37,6 @@ type PageDraft = Extract<Draft, { type: "removals" }>;
 
 /** The time that the bolt at which an order was given has to bring its entry. */
 const expectedWithin = ofMs(3_000);
-const offerTimeout = ofMs(3_000);
 /** Expected entries that are looked at in one step; the first start after an upgrade may have very many. */
 const expectedPerStep = 4_096;
 
@@ -199,7 +195,8 @@ export function onOwnPages(
   if (hasMoved) writer.former = room.ledger.log.slotsOutside(genesis);
   writer.openSlot = areFormer || hasMoved ? null : ([...pages.keys()].at(-1) ?? null);
   noteNews(room, ctx.world);
-  if (waiting.length > 0) offerPages(room, [...pages.values()], waiting, ctx);
+  const requests = [...pages.values()].map((page) => ({ type: "removal-offer", page }) as const);
+  for (const { call, answer } of waiting) ctx.confirm(call, answer, { needs: "all", requests });
   flush(room, ctx);
 }
 
@@ -209,55 +206,9 @@ export function onOwnPagesFailed(room: EnvoysRoom, { waiting }: OwnPages, ctx: E
   flush(room, ctx);
 }
 
-function offerPages(
-  { removals: { writer } }: EnvoysRoom,
-  pages: readonly RemovalPage[],
-  waiting: readonly Announcement[],
-  ctx: EnvoysContext,
-): void {
-  const others = otherMembers(ctx.world);
-  const linked = others.filter((bolt) => ctx.world.links.has(bolt));
-  const missed = new Set(others.filter((bolt) => !ctx.world.links.has(bolt)));
-  if (linked.length === 0) return answer(waiting, missed, ctx);
-  const offer = writer.nextOffer++;
-  writer.offers.set(offer, { waiting, open: linked.length * pages.length, missed });
-  for (const bolt of linked) {
-    for (const page of pages)
-      ctx.call({ bolt }, { type: "removal-offer", page }, offerTimeout, { type: "removal-offer", offer, bolt });
-  }
-}
-
-export function onOfferReply(
-  { removals: { writer } }: EnvoysRoom,
-  sent: Extract<RemovalContinuations["call"], { type: "removal-offer" }>,
-  outcome: CallOutcome,
-  ctx: EnvoysContext,
-): void {
-  const { offer: number, bolt } = sent;
-  const offer = required(writer.offers.get(number), "a reply came for no offer");
-  if (!outcome.ok || outcome.reply.type !== "accepted") offer.missed.add(bolt);
-  if (--offer.open > 0) return;
-  writer.offers.delete(number);
-  answer(offer.waiting, offer.missed, ctx);
-}
-
 function answerUntold(waiting: readonly Announcement[], ctx: EnvoysContext): void {
-  for (const one of waiting) {
-    if (one.isOnlyLogged === true) ctx.refuse(one.call, failedWrite(ctx.world.storeFailed ?? "full"));
-    else answer([one], new Set(otherMembers(ctx.world)), ctx);
+  for (const { call, answer, isOnlyLogged } of waiting) {
+    if (isOnlyLogged === true) ctx.refuse(call, failedWrite(ctx.world.storeFailed ?? "full"));
+    else ctx.confirm(call, answer, { needs: "all", requests: null });
   }
-}
-
-function answer(waiting: readonly Announcement[], missed: ReadonlySet<BoltId>, ctx: EnvoysContext): void {
-  const names = [...missed].map((bolt) => nameOf(ctx.world, bolt));
-  for (const { call, answer: given } of waiting) {
-    if (given.type === "taken-out" || given.type === "banned")
-      ctx.respond(call, { ...given, missing: [...new Set([...given.missing, ...names])] });
-    else if (given.type === "token-revoked" && names.length > 0) ctx.respond(call, { ...given, unheard: names });
-    else ctx.respond(call, given);
-  }
-}
-
-function otherMembers({ roster, self }: World): BoltId[] {
-  return roster.view().members.flatMap(({ id }) => (id === self ? [] : [id]));
 }

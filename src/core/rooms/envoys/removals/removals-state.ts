@@ -3,7 +3,7 @@ import type { ContactRequest } from "../../../fleet-model/agent.ts";
 import type { RemovalEntry } from "../../../fleet-model/removal-page.ts";
 import type { BoltId, EnvoyId, RowId } from "../../../kernel/id.ts";
 import type { Micros } from "../../../kernel/time.ts";
-import type { AdminAnswer } from "../../../protocol/admin.ts";
+import type { ConfirmableAnswer } from "../../confirming.ts";
 import type { CallId } from "../../context.ts";
 
 export interface RemovalsState {
@@ -21,7 +21,7 @@ export interface RemovalsState {
 /** An operator's order that is carried out, and is answered once its entries have reached the other bolts. */
 export interface Announcement {
   readonly call: CallId;
-  readonly answer: AdminAnswer;
+  readonly answer: ConfirmableAnswer;
   /** The order is nothing but its entries, so it fails with them. */
   readonly isOnlyLogged?: true;
 }
@@ -38,17 +38,6 @@ export interface LogWriter {
   former: number[];
   /** Entries that another bolt will probably write, the oldest first. Each is written at `at` if none has. */
   readonly expected: { readonly at: Micros; readonly entry: RemovalEntry }[];
-  /** The pages that were offered to the other bolts, by the number of the offer. */
-  readonly offers: Map<number, Offer>;
-  nextOffer: number;
-}
-
-export interface Offer {
-  readonly waiting: readonly Announcement[];
-  /** Number of replies that are still to come. */
-  open: number;
-  /** The members that are not known to have stored the pages. */
-  readonly missed: Set<BoltId>;
 }
 
 /** The comparison of this bolt's log with those of its peers, one at a time; see exchange.ts. */
@@ -112,7 +101,6 @@ export interface RemovalContinuations {
     /** The pages of one reply are on disk, and `next` is where its bucket goes on. */
     | { readonly type: "fetched-pages"; readonly bucket: number; readonly next: string };
   readonly call:
-    | { readonly type: "removal-offer"; readonly offer: number; readonly bolt: BoltId }
     | { readonly type: "removal-digests" }
     | { readonly type: "removal-pages"; readonly bucket: number; readonly after: string };
 }
@@ -131,8 +119,6 @@ export function initialRemovals(slots: Iterable<number>): RemovalsState {
       openSlot: null,
       former: [],
       expected: [],
-      offers: new Map(),
-      nextOffer: 1,
     },
     exchange: {
       queue: new Map(),

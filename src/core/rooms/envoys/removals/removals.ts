@@ -94,7 +94,6 @@ export function removalOutcomes(room: EnvoysRoom, ctx: EnvoysContext): Outcomes[
       "fetched-pages": (fetched) => exchange.continueBucket(room, fetched, ctx),
     },
     replied: {
-      "removal-offer": (offer, outcome) => writer.onOfferReply(room, offer, outcome, ctx),
       "removal-digests": (_, outcome) => exchange.onDigests(room, outcome, ctx),
       "removal-pages": (asked, outcome) => exchange.onPages(room, asked, outcome, ctx),
     },

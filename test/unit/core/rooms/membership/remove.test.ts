@@ -164,9 +164,9 @@ test("crossed removals: the elder's counts, and the younger is removed", () => {
   const harness = new Harness();
   const [east, west, north] = spanner(harness, "east", "west", "north");
   expect(codeOf(west.execute(remove("north")))).toBe("removed");
-  expect(codeOf(east.execute({ ...remove("west"), cut: [admissionOf(west, west)] }))).toBe("removed");
   harness.gossip(west, north);
   expect(north.phase).toBe("removed");
+  expect(codeOf(east.execute({ ...remove("west"), cut: [admissionOf(west, west)] }))).toBe("removed");
   harness.gossip();
   expect(west.phase).toBe("removed");
   expect(north.phase).toBe("member");

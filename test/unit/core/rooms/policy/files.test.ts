@@ -60,16 +60,16 @@ test("FI-3 a dry run, a file that has changed and a full disk store and publish 
 });
 
 test("FI-3 a crash at any step of a publish leaves the version with its files, or neither", () => {
-  for (let steps = 0, isAnswered = false; !isAnswered; steps++) {
+  for (let steps = 0, isStored = false; !isStored; steps++) {
     const { harness, first } = settled(2);
-    const told = first.ask(requestOf(first, [short]));
+    first.ask(requestOf(first, [short]));
     for (let step = 0; step < steps; step++) harness.pending.shift()?.perform();
-    isAnswered = told.answer !== null;
+    isStored = first.roster.view().policies.length > 0;
     first.crash(0);
     first.boot();
     harness.run(100);
-    expect(first.machine.policy !== null).toEqual(isAnswered);
-    expect(heldBy(first)).toEqual(isAnswered ? digests(short) : []);
+    expect(first.machine.policy !== null).toEqual(isStored);
+    expect(heldBy(first)).toEqual(isStored ? digests(short) : []);
   }
 });
 

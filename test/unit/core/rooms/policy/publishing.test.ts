@@ -113,6 +113,7 @@ test("PO-8 only policies of accepted bolts are applied and fetched, and the last
     ],
   });
   publish(bolt, third);
+  asked.length = 0;
   expect(bolt.machine.policy?.version).toBe(3);
   bolt.config = { ...bolt.config, policyAccept: [keyOf("c").slice(0, 20), "nobody"] };
   bolt.restart();
@@ -283,7 +284,7 @@ test("PO-10 an order goes to the writer of rows with its bytes, and is answered 
   expect(told.answer).toBeNull();
   const dry = bolt.ask({ type: "config-publish", policy: first, comment: "motd", dryRun: true });
   expect(dry.answer).toMatchObject({ type: "published", version: 1, row: null, isNew: true, dryRun: true });
-  harness.settle();
+  harness.run(31_000);
   bolt.restart();
   const row = bolt.rows().at(-1)?.message;
   expect(row?.body).toMatchObject({ kind: "policy", version: 1, tree: policyDigest(first), comment: "motd" });

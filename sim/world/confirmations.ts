@@ -1,0 +1,46 @@
+/** What the answer to an order promises about other disks than that of its bolt. */
+import type { AdminAnswer } from "../../src/core/protocol/admin.ts";
+import type { SimProcess } from "./process.ts";
+
+/** The answers that wait for other bolts, by the manual. A return that another bolt has written is on two disks too. */
+const waiting: ReadonlySet<AdminAnswer["type"]> = new Set([
+  "published",
+  "rollout-ordered",
+  "pause-ordered",
+  "pinned",
+  "token-created",
+  "token-revoked",
+  "taken-out",
+  "banned",
+  "removals-undone",
+  "revoked",
+  "removed",
+  "returned",
+  "left",
+  "recovery-replaced",
+]);
+
+/** The names of the bolts that have not confirmed an order. */
+export function unconfirmedBy(answer: AdminAnswer | { readonly type: "no process" }): readonly string[] {
+  return "unconfirmed" in answer ? answer.unconfirmed.map(({ name }) => name) : [];
+}
+
+/**
+ * The other members, at the moment of this answer, of which at least one has to have the order. There are none if it is
+ * unconfirmed or never waits, or if the bolt may have had nobody to wait for.
+ */
+export function witnessesOf(answer: AdminAnswer, by: SimProcess, all: readonly SimProcess[]): readonly SimProcess[] {
+  const view = by.bolt()?.roster.view();
+  // For 0.6.0, which confirms what only its own disk has.
+  if (view === undefined || by.build.release !== "current" || !waiting.has(answer.type)) return [];
+  const others = all.filter(({ id }) => id !== by.id && view.byId.get(id)?.standing.status === "member");
+  const isAwaited = ({ id, config, disk }: SimProcess): boolean =>
+    !view.fenced.has(id) && config.policyAccept === null && disk.saved().rows.length > 0;
+  const isLeftBehind = answer.type === "published" && (answer.behind?.bolts.length ?? 0) > 0;
+  return unconfirmedBy(answer).length === 0 && !isLeftBehind && others.some(isAwaited) ? others : [];
+}
+
+/** The line of a run's log for an answer. */
+export function answerText(order: string, word: string, unconfirmed: readonly string[]): string {
+  return `${order}: ${word}${unconfirmed.length === 0 ? "" : `, not confirmed by ${unconfirmed.join(", ")}`}`;
+}

@@ -1,0 +1,45 @@
+/** The answer to an order whose wait is over. */
+import type { AdminAnswer } from "../../protocol/admin.ts";
+import type { Unheard } from "../../protocol/confirmation.ts";
+import type { Refusal } from "../../kernel/refusal.ts";
+import { nameOf } from "../../roster/names.ts";
+import type { ConfirmableAnswer } from "../confirming.ts";
+import type { World } from "../context.ts";
+import type { Setback, Wait } from "./state.ts";
+
+/**
+ * Members that are declared dead are not among `unconfirmed`. The fields of revocations and removals that say who may
+ * still let a machine in name them all the same.
+ */
+export function answerWith(given: ConfirmableAnswer, lacking: Wait["lacking"], world: World): AdminAnswer {
+  const { fenced } = world.roster.view();
+  const all = [...lacking].map(([bolt, { why, detail, path }]): Unheard => {
+    const said = path === undefined ? detail : `it lacks ${path}: ${detail}`;
+    return { bolt, name: nameOf(world, bolt), why, ...(said !== undefined && { detail: said }) };
+  });
+  const names = all.map(({ name }) => name);
+  const unconfirmed = all.filter(({ bolt }) => !fenced.has(bolt));
+  const answer = unconfirmed.length === 0 ? given : { ...given, unconfirmed };
+  if (answer.type === "pause-ordered") return { ...answer, missing: unconfirmed };
+  if (answer.type === "token-revoked" && names.length > 0) return { ...answer, unheard: names };
+  if (answer.type !== "taken-out" && answer.type !== "banned") return answer;
+  return { ...answer, missing: [...new Set([...answer.missing, ...names])] };
+}
+
+/** With `sync: one`, an operator is told of success only once the standby has the files too (SB-39). */
+export function notAtStandby(version: number, setback: Setback | undefined): Refusal {
+  const code = "STANDBY_AWAITED";
+  const published = `Version ${version} is published, but the standby`;
+  const again = "publishing the same files again waits for it once more";
+  if (setback?.path === undefined) {
+    const why = setback?.detail ?? "it does not answer";
+    const message = `${published} may lack files that would be lost with this disk: ${why}.`;
+    return { code, message, next: `vigocli peer status; ${again}` };
+  }
+  return {
+    code,
+    message: `${published} lacks a file of it, which would be lost with this disk: ${setback.detail}.`,
+    value: setback.path,
+    next: `vigocli doctor on the standby; ${again}`,
+  };
+}
