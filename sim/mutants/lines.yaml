@@ -3,16 +3,19 @@ lines:
   standby-is-asked-file-by-file:
     bug: A publish asks the standby about one file at a time, and gives up after a fixed time.
     about: regions
-    in: src/core/rooms/policy/standby-files.ts
-    replace: for (const batch of batchesOf(asked).slice(0, requestsMax))
-    with: for (const batch of batchesOf(asked.slice(0, 1)))
+    in: src/core/rooms/confirmation/rounds.ts
+    replace: ".slice(asked.setback === null ? 0 : -polledMax);"
+    with: .slice(-polledMax).slice(0, 1);
     and:
-      - in: src/core/rooms/policy/standby-files.ts
-        replace: (setback !== null && toMs(ctx.world.now) >= awaited.untilMs)
-        with: toMs(ctx.world.now) >= awaited.untilMs - 20_000
-      - in: src/core/rooms/policy/standby-files.ts
-        replace: awaited.untilMs = prolonged(awaited.untilMs, fileLimits.partBytes, toMs(world.now));
-        with: void world;
+      - in: src/core/rooms/confirmation/confirmation.ts
+        replace: if (asked.setback === null) this.#ask(wait, bolt, asked, ctx);
+        with: if (asked.setback === null && toMs(ctx.world.now) < wait.untilMs) this.#ask(wait, bolt, asked, ctx);
+      - in: src/core/rooms/confirmation/confirmation.ts
+        replace: "patienceMs[needs] : transferLimits.stallMs"
+        with: "patienceMs[needs] : transferLimits.stallMs / 3"
+      - in: src/core/rooms/confirmation/rounds.ts
+        replace: wait.untilMs = prolonged(wait.untilMs, bytes, toMs(now));
+        with: void prolonged(wait.untilMs, bytes, toMs(now));
   fetch-starts-over:
     bug: After a break, a bolt fetches a file from its first part again.
     about: regions

@@ -7,7 +7,7 @@ import type { ScenarioRun } from "../../../sim/play/scenario-run.ts";
 import { stepRequestsOf } from "../../../sim/play/step-requests.ts";
 import { Random } from "../../../src/core/kernel/random.ts";
 import { playLines } from "../../support/play-lines.ts";
-import { sampled } from "../../support/sampling.ts";
+import { isThorough } from "../../support/sampling.ts";
 
 const orderUs = 40_000_000;
 const web = "web.b1.example.com";
@@ -83,7 +83,7 @@ function played(lines: readonly string[], seed: number) {
 
 test("BO-101 BO-102 no confirmed order is lost with its bolt, whenever that dies", () => {
   const outcomes = { confirmed: 0, unconfirmed: 0, unanswered: 0 };
-  for (let seed = 1; seed <= sampled(500); seed++) {
+  for (let seed = 1; seed <= (isThorough ? 500 : 40); seed++) {
     const { lines, shown, draw } = linesOf(seed);
     const calm = played(lines, seed);
     const takesUs = (calm.answeredUs ?? orderUs) - orderUs;
