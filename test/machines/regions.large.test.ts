@@ -74,6 +74,24 @@ test("three regions carry a staged version through an outage, a drain and a fail
   await expect.poll(() => machines.map(says), patiently).toEqual(machines.map(() => "promoted"));
 });
 
+test("BO-101 a publish to a standby behind 20 kB/s is confirmed, and outlasts its primary", longTest, async () => {
+  const regions = await openRegions(2);
+  const primary = await regions.startBolt(0);
+  const standby = await regions.startBolt(1, primary, { peers: { standby_of: [primary.name] } });
+  regions.addSettings(primary, { peers: { standby: standby.name } });
+  await expect.poll(async () => (await primary.status()).pair?.sending?.state, patiently).toBe("following");
+  await regions.setLine(1, { roundTripMs: 100, mbitPerS: 0.16 });
+  // It needs about a minute, which is twice the time that vigocli waits for an answer.
+  const files = { big: mebibyte };
+  writeStacks(join(primary.dataDir, "stacks"), files, "last");
+  await regions.cli(0, "--config", primary.configFile, "config", "publish", "--yes");
+  await primary.program.kill();
+  expect(holds(standby, files)).toBe(true);
+  await regions.cli(1, "--config", standby.configFile, "server", "promote", "--yes");
+  await regions.cli(1, "--config", standby.configFile, "config", "pull");
+  expect(readFileSync(join(standby.dataDir, "stacks", "files", "big"))).toHaveLength(files.big);
+});
+
 test("TR-111 an upload takes as long as its line needs, and a stranger's request does not", longTest, async () => {
   const regions = await openRegions(2);
   const bolt = await regions.startBolt(0, undefined, { policy: { remote_publish: true } });

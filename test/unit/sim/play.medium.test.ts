@@ -112,7 +112,14 @@ test("SM-9 I2 I10 a promise that is not kept and a secret that shows are reporte
   if (b1 === undefined) throw new Error("the run has no bolts");
   const genesis = b1.bolt()?.roster.view().genesis ?? null;
   const checker = new Checker(run.scenario, run.world);
-  checker.facts.acknowledge({ what: "a row nobody has", by: b1, genesis, row: "f".repeat(64) as never, admits: null, witnesses: [] });
+  checker.facts.acknowledge({
+    what: "a row nobody has",
+    by: b1,
+    genesis,
+    row: "f".repeat(64) as never,
+    admits: null,
+    witnesses: [],
+  });
   checker.facts.addSecret("name of b1", toHex(new Uint8Array([7])));
   checker.onText(b1, "the secret is 07");
   const oracles = checker.finish(endingOf(run).sides, ["an invite on b1"]).map(({ oracle }) => oracle);
