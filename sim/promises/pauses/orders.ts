@@ -59,7 +59,9 @@ export class Orders {
 
   #membersOf(server: SimProcess): ReadonlySet<string> {
     const bolts = server.status()?.bolts ?? [];
-    return new Set(bolts.flatMap(({ id, marks }) => (marks.includes("orphaned") ? [] : id)));
+    return new Set(
+      bolts.flatMap(({ id, marks }) => (marks.includes("orphaned") || marks.includes("fenced") ? [] : id)),
+    );
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
@@ -73,7 +75,6 @@ export class Orders {
       (before.has(one.id) &&
         after.has(one.id) &&
         one.genesis() === sent.to.genesis() &&
-        sent.to.bolt()?.roster.view().fenced.has(one.id) !== true &&
         !answer.missing.some(({ bolt }) => bolt === one.id));
     const heard = new Map(processes.filter(hasHeard).map((one) => [one, one.genesis()]));
     const confirmed = { sent, answeredUs: loop.nowUs, heard };

@@ -1,10 +1,9 @@
 /** How a room answers an order that other bolts have to store too. The confirmation room does the waiting. */
-import type { RowId } from "../kernel/id.ts";
+import type { BoltId, RowId } from "../kernel/id.ts";
 import type { FileSource } from "../policy/resource.ts";
 import type { AdminAnswer } from "../protocol/admin.ts";
 import type { PeerRequest } from "../protocol/peer.ts";
 import type { Roster } from "../roster/roster.ts";
-import type { BoltId } from "../kernel/id.ts";
 
 type WithField<Answer> = Answer extends unknown ? ("unconfirmed" extends keyof Answer ? Answer : never) : never;
 export type ConfirmableAnswer = WithField<AdminAnswer>;

@@ -5,6 +5,7 @@
 import { expect, test } from "vitest";
 import type { ScenarioRun } from "../../../sim/play/scenario-run.ts";
 import { stepRequestsOf } from "../../../sim/play/step-requests.ts";
+import { required } from "../../../src/core/kernel/assert.ts";
 import { Random } from "../../../src/core/kernel/random.ts";
 import { playLines } from "../../support/play-lines.ts";
 import { isThorough } from "../../support/sampling.ts";
@@ -43,7 +44,7 @@ const orders = [
 function linesOf(seed: number): { readonly lines: string[]; readonly shown: string; readonly draw: Random } {
   const draw = new Random({ seed, counter: 0 });
   const pick = <Item>(...items: Item[]): Item => items[draw.below(items.length)] as Item;
-  const { step, more = [], shown } = orders[seed % orders.length]!;
+  const { step, more = [], shown } = required(orders[seed % orders.length], "no order");
   const peers = pick("", ", each: {b1: {peers: {standby: b2}}}");
   const trouble = pick(
     [],

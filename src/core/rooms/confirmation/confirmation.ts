@@ -48,12 +48,12 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
     const { waits } = this.#state;
     return {
       due: () => {
-        for (const wait of [...waits.values()])
-          for (const [bolt, asked] of [...wait.asked])
+        for (const wait of waits.values())
+          for (const [bolt, asked] of wait.asked)
             if (asked.retryAt !== null && asked.retryAt <= ctx.world.now) this.#retry(wait, bolt, asked, ctx);
       },
       stop: () => {
-        for (const wait of [...waits.values()]) this.#end(wait, ctx);
+        for (const wait of waits.values()) this.#end(wait, ctx);
       },
       replied: { asked: (question, outcome) => this.#onReply(question, outcome, ctx) },
       events: {
@@ -62,7 +62,7 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
           for (const wait of waits.values()) takePartAsked(wait, bolt, digest, from, ctx.world);
         },
         "farewell-stored": () => {
-          for (const wait of [...waits.values()]) if (isFarewell(wait, ctx.world)) this.#onFarewell(wait, ctx);
+          for (const wait of waits.values()) if (isFarewell(wait, ctx.world)) this.#onFarewell(wait, ctx);
         },
       },
     };
@@ -167,7 +167,7 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
   /** This bolt falls silent now, so the word of one member stands for all that were linked. */
   #onFarewell(wait: Wait, ctx: ConfirmationContext): void {
     if (wait.order.needs === "one") return this.#confirm(wait, ctx);
-    for (const bolt of [...wait.asked.keys()]) this.#drop(wait, bolt, null, ctx);
+    for (const bolt of wait.asked.keys()) this.#drop(wait, bolt, null, ctx);
   }
 
   /** Asks this member no more. Without a setback it is not missed either. */

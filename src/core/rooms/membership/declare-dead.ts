@@ -19,7 +19,7 @@ import type { BoltId, RowId } from "../../kernel/id.ts";
 import { cover } from "../../kernel/coverage.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import { ofMs, toMs } from "../../kernel/time.ts";
-import type { AdminAnswer, AdminRequest } from "../../protocol/admin.ts";
+import type { AdminRequest } from "../../protocol/admin.ts";
 import { fetchRow, fetchMissing } from "../../roster/exchange.ts";
 import { findBolt, nameOf } from "../../roster/names.ts";
 import { rowLimits, type Return, type SignedRow, type Takeover, type Remove } from "../../roster/row.ts";

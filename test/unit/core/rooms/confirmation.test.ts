@@ -1,5 +1,6 @@
 /** Whom an order waits for, for how long, and what its answer says. */
 import { expect, test } from "vitest";
+import { required } from "../../../../src/core/kernel/assert.ts";
 import { encodePolicy } from "../../../../src/core/policy/codec.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../src/core/protocol/admin.ts";
 import type { BoltConfig } from "../../../../src/core/rooms/context.ts";
@@ -20,7 +21,7 @@ function linked(names: string, configs: Record<string, Partial<BoltConfig>> = {}
   const [own, ...others] = [...names].map((name) => harness.bolt(name, configs[name]));
   harness.link();
   harness.run(1_000);
-  return { harness, own: own!, others };
+  return { harness, own: required(own, "no bolt"), other: required(others[0] ?? own, "no bolt"), others };
 }
 
 function publishing(bolt: HarnessBolt): AdminRequest {
@@ -48,18 +49,18 @@ const hang = (harness: Harness, ...names: string[]): void =>
   names.forEach((name) => harness.responders.set(keyOf(name), () => undefined));
 
 test("BO-101 at the answer to a publish, another disk has its row, its content and its file", () => {
-  const { harness, own, others } = linked("ab");
+  const { harness, own, other } = linked("ab");
   expect(order(harness, own, publishing(own))).toMatchObject({ answer: { version: 1 }, lacking: [] });
-  const { disk } = others[0]!;
+  const { disk } = other;
   const { rows, policies } = disk.image().saved();
   expect([rows.some(({ message }) => message.body.kind === "policy"), policies.length]).toEqual([true, 1]);
   expect([...disk.files.held.keys()]).toEqual([file.source.digest]);
 });
 
 test("BO-101 at the answer to a new token, another disk has its note", () => {
-  const { harness, own, others } = linked("ab");
+  const { harness, own, other } = linked("ab");
   expect(order(harness, own, token).lacking).toEqual([]);
-  expect([...others[0]!.disk.image().saved().settings.values()].join()).toContain(
+  expect([...other.disk.image().saved().settings.values()].join()).toContain(
     own.machine.image().rooms.envoys.tokens[0]?.id,
   );
 });
@@ -70,7 +71,7 @@ test("BO-101 a healthy order takes one round trip and one write longer than on a
     harness.wayUs = 100_000;
     return order(harness, own, pin).ms;
   });
-  expect(pair! - lone!).toBeLessThan(350);
+  expect(Number(pair) - Number(lone)).toBeLessThan(350);
 });
 
 test("BO-101 a member that hangs does not delay an order that another has stored", () => {
@@ -99,8 +100,8 @@ test("BO-102 BO-103 a freeze is in force at once, and names a member that hangs 
 });
 
 test("BO-103 a publish whose transfer stalls stays in force, and names the file", () => {
-  const { harness, own, others } = linked("ab");
-  harness.cut(others[0]!, own);
+  const { harness, own, other } = linked("ab");
+  harness.cut(other, own);
   const { answer, ms } = order(harness, own, publishing(own));
   expect(answer).toMatchObject({ type: "published", unconfirmed: [{ detail: expect.stringContaining("files/page") }] });
   expect([Math.round(ms / 1_000), own.machine.policy?.version]).toEqual([30, 1]);
