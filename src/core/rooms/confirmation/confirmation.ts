@@ -32,6 +32,8 @@ import type {
 
 /** How long members are asked again. An operator who stops harm has to learn soon where it goes on. */
 const patienceMs = { all: toMs(callTimeout), one: 10_000 } as const;
+/** The time that a link needs to open. A script gives its next order sooner than that after a join or a restart. */
+const dialingMs = 2_000;
 /** For an order that needs one member, so many are asked at once. Each of them reads all files of a publish. */
 const askedMax = 3;
 /** With so many calls under way, a round waits for its turn. */
@@ -46,7 +48,9 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
 
   handlers(ctx: ConfirmationContext): Handlers<ConfirmationContinuations> {
     const { waits } = this.#state;
+    const awaitLinks = (): void => void (this.#state.dialingUntilMs = toMs(ctx.world.now) + dialingMs);
     return {
+      start: awaitLinks,
       due: () => {
         for (const wait of waits.values())
           for (const [bolt, asked] of wait.asked)
@@ -57,6 +61,7 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
       },
       replied: { asked: (question, outcome) => this.#onReply(question, outcome, ctx) },
       events: {
+        merged: ({ rows }) => (rows.some(({ message }) => message.body.kind === "admit") ? awaitLinks() : undefined),
         "carried-out": (order) => this.#begin(order, ctx),
         "part-asked": ({ bolt, digest, from }) => {
           for (const wait of waits.values()) takePartAsked(wait, bolt, digest, from, ctx.world);
@@ -93,7 +98,7 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
     if (isForStandby ? (files ?? []).length === 0 : requests?.length === 0) return ctx.respond(call, answer);
     const standby = world.copy?.sending?.standby ?? null;
     const members = isForStandby ? (standby === null ? [] : [standby]) : membersFor(order, world);
-    const isLinked = (bolt: BoltId): boolean => isForStandby || world.links.has(bolt);
+    const isLinked = (bolt: BoltId): boolean => isForStandby || this.#mayAnswer(bolt, world);
     const wait: Wait = {
       order,
       isForStandby,
@@ -153,15 +158,26 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
     if (asked.requests.size + asked.files.size === 0)
       return wait.order.needs === "one" ? this.#confirm(wait, ctx) : this.#drop(wait, bolt, null, ctx);
     if (asked.setback === null) this.#ask(wait, bolt, asked, ctx);
-    else if (isGivenUp(wait, bolt, asked, ctx.world)) this.#drop(wait, bolt, asked.setback, ctx);
+    else if (this.#isGivenUp(wait, bolt, asked, ctx.world)) this.#drop(wait, bolt, asked.setback, ctx);
     else asked.retryAt = after(ctx.world.now, pauseAfter(asked));
   }
 
   #retry(wait: Wait, bolt: BoltId, asked: Asked, ctx: ConfirmationContext): void {
     // A reload has ended `sync: one`, so any member will do.
     if (wait.isForStandby && !isSynchronous(ctx.world)) this.#begin(wait.order, ctx);
-    else if (isGivenUp(wait, bolt, asked, ctx.world)) this.#drop(wait, bolt, asked.setback ?? { why: "behind" }, ctx);
+    else if (this.#isGivenUp(wait, bolt, asked, ctx.world))
+      this.#drop(wait, bolt, asked.setback ?? { why: "behind" }, ctx);
     else this.#ask(wait, bolt, asked, ctx);
+  }
+
+  #mayAnswer(bolt: BoltId, { links, now }: World): boolean {
+    return links.has(bolt) || toMs(now) < this.#state.dialingUntilMs;
+  }
+
+  #isGivenUp(wait: Wait, bolt: BoltId, { setback }: Asked, world: World): boolean {
+    if (toMs(world.now) >= wait.untilMs) return true;
+    if (wait.isForStandby || isFarewell(wait, world)) return false;
+    return setback?.isFinal === true || !this.#mayAnswer(bolt, world);
   }
 
   /** This bolt falls silent now, so the word of one member stands for all that were linked. */
@@ -206,11 +222,6 @@ function membersFor({ answer }: CarriedOut, world: World): readonly BoltId[] {
   return [...all].filter(
     (bolt) => bolt !== self && bolt !== successorOf(self, byId) && !tooOld.includes(nameOf(world, bolt)),
   );
-}
-
-function isGivenUp(wait: Wait, bolt: BoltId, { setback }: Asked, world: World): boolean {
-  if (toMs(world.now) >= wait.untilMs) return true;
-  return !wait.isForStandby && !isFarewell(wait, world) && (setback?.isFinal === true || !world.links.has(bolt));
 }
 
 /**

@@ -49,6 +49,8 @@ export interface ConfirmationState {
   readonly waits: Map<CallId, Wait>;
   /** All calls of this room that are under way, also for orders that are answered. */
   calls: number;
+  /** Until this time a link may just not be up yet, after a start or an admission. */
+  dialingUntilMs: number;
 }
 
 /** `about` is the place of a request in the order, the digests of files, or the question of `policy.accept`. */

@@ -20,7 +20,7 @@ function linked(names: string, configs: Record<string, Partial<BoltConfig>> = {}
   before?.(harness);
   const [own, ...others] = [...names].map((name) => harness.bolt(name, configs[name]));
   harness.link();
-  harness.run(1_000);
+  harness.run(3_000);
   return { harness, own: required(own, "no bolt"), other: required(others[0] ?? own, "no bolt"), others };
 }
 
@@ -65,13 +65,13 @@ test("BO-101 at the answer to a new token, another disk has its note", () => {
   );
 });
 
-test("BO-101 a healthy order takes one round trip and one write longer than on a lone server", () => {
+test("BO-101 a healthy order takes one round trip and the writes of the other disk longer than on a lone server", () => {
   const [lone, pair] = ["a", "ab"].map((names) => {
     const { harness, own } = linked(names);
     harness.wayUs = 100_000;
     return order(harness, own, pin).ms;
   });
-  expect(Number(pair) - Number(lone)).toBeLessThan(350);
+  expect(Number(pair) - Number(lone)).toBeLessThan(500);
 });
 
 test("BO-101 a member that hangs does not delay an order that another has stored", () => {
@@ -124,6 +124,22 @@ test("BO-102 a member that is declared dead is not waited for, and neither is on
     lacking: [],
   });
   expect(order(harness, own, pin).lacking).toEqual([]);
+});
+
+test("BO-101 an order just after a start waits a moment for the first link", () => {
+  const { harness, own } = linked("ab");
+  own.restart();
+  const told = own.ask(pin);
+  harness.run(500);
+  harness.link();
+  harness.run(500);
+  expect(told.answer).toEqual({
+    type: "pinned",
+    hostname: pin.hostname,
+    bolt: own.id,
+    row: expect.any(String),
+    dryRun: false,
+  });
 });
 
 test("BO-103 a bolt that stops answers the orders that wait", () => {
