@@ -182,7 +182,7 @@ const request: fc.Arbitrary<PeerRequest> = fc.oneof(
   }),
   fc.record({ type: as("take-out"), request: takeOut }),
   fc.record({ type: as("enrollment-tokens"), id: hexOf(3) }),
-  fc.record({ type: as("enrollment-token-uses"), ids: few(hexOf(32)), silent: few(boltId) }),
+  fc.record({ type: as("enrollment-token-uses"), ids: few(hexOf(32)), silent: few(boltId), turn: small }),
   fc.record({ type: as("expected") }),
   fc.record({ type: as("free-seat") }),
   fc.record({ type: as("end-sign-ins"), person: as("sso:jörg:1f3a9c0e"), dryRun: fc.boolean() }),
@@ -258,7 +258,7 @@ const reply: fc.Arbitrary<PeerReply> = fc.oneof(
   fc.record({ type: fc.constantFrom("fetch", "heads"), rows: few(row), more: flag }),
   fc.record({ type: as("accepted") }),
   fc.record({ type: as("enrollment-tokens"), tokens: few(issuedEnrollmentToken), more: flag }),
-  fc.record({ type: as("enrollment-token-uses"), counts: few(small) }),
+  fc.record({ type: as("enrollment-token-uses"), counts: few(small), reserved: small }),
   fc.record({ type: as("file-part"), bytes: fc.uint8Array({ maxLength: 20 }) }),
   fc.record({
     type: as("checked-files"),

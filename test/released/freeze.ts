@@ -83,8 +83,8 @@ class Maker {
     await site.settled();
     await this.#publish("east", "first");
     await site.until("west has the policy", async () => (await site.status("west"))?.policy?.version === 1);
-    // Each bolt counts the uses of a token by itself.
-    for (const [name, count] of Object.entries({ open: 5, spent: 3, revoked: 5 }))
+    // Before 0.7.0, each bolt counts the uses of a token by itself.
+    for (const [name, count] of Object.entries({ open: 5, spent: this.#since(7) ? 4 : 3, revoked: 5 }))
       await east(`envoys token create *.example.com --count ${count} --ttl 24h --out ${name}.token`);
     for (const machine of ["db1.east", "moved.east", "gone.east", "db2.west"]) await this.#enroll(machine, "spent");
     await this.#publish("east", "withdrawn", '{command: fails, run: "echo broken; false"}');

@@ -74,8 +74,25 @@ export function ownersOf({ run: { world } }: Verdict): string[] {
 }
 
 /** Restarts an agent with its key and this saved place; without one it enrolls again. */
-export function startWith(envoy: SimEnvoy, saved: SavedEnrollment | null = null): void {
+export function startWith(
+  envoy: SimEnvoy,
+  saved: SavedEnrollment | null = null,
+  settings?: SimEnvoy["enrollment"],
+): void {
   envoy.crash();
   envoy.restore({ saved, work: null, unfinished: 0, interval: null, spreadMs: null });
-  envoy.start();
+  envoy.start(settings);
+}
+
+/** Has a machine that was removed enroll again under its key. Its use of the old token stays spent, so `on` makes another. */
+export function enrollAnew(verdict: Verdict, envoy: SimEnvoy, on: string): void {
+  const made = askSim(verdict, on, {
+    type: "token-create",
+    pattern: envoy.hostname,
+    count: 1,
+    ttlMs: 600_000,
+    dryRun: false,
+  });
+  if (made.type !== "token-created" || made.token === null) throw new Error(`${on} has made no token`);
+  startWith(envoy, null, { ...envoy.enrollment, token: made.token });
 }

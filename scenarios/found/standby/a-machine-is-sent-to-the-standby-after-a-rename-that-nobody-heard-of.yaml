@@ -10,7 +10,7 @@ steps:
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 15s, do: publish, on: b2, says: one}
   - {at: 20s, do: enroll, on: b1, envoys: 1, hostname: "web{n}.b1.example.com"}
-  - {at: 30s, do: make-token, on: b2, as: names, hostnames: "*", uses: 5, ttl: 30d}
+  - {at: 30s, do: make-token, on: b2, as: names, hostnames: "*.b1.example.com", uses: 5, ttl: 30d}
   - {at: 40s, do: publish, on: b2, says: two}
   - {at: 70s, do: publish, on: b2, says: three}
   - {at: 119s, fault: stream-cut, from: b1, until: 130s}

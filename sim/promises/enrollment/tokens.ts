@@ -1,6 +1,7 @@
 /**
  * Checks enrollment tokens (P6) and their revocation (P2). A token lets in only its hostnames, only until it ends or is
- * revoked, and at each bolt only its count. A machine is refused a token only for one of these reasons.
+ * revoked, and only its count: in total, or at each bolt if it has {id} or is of the last release. A machine is refused
+ * a token only for one of these reasons.
  */
 import type { Refusal } from "../../../src/core/kernel/refusal.ts";
 import { matchesText } from "../../../src/core/pattern/glob.ts";
@@ -10,12 +11,12 @@ import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../../invariants/oracle.ts";
 import { isDryRun, outcomeOf } from "../history.ts";
 import { areInTouch } from "../members/bolt-views.ts";
-import { askedBy, mayBeCut, mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
+import { askedBy, heardBy, mayBeCut, mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
 import { mayBeInherited, type MadeToken } from "./kept-tokens.ts";
 import { idOf, type Admission, type Applicant } from "./applicants.ts";
 import type { Enroll } from "../machines/key-history.ts";
 import type { News } from "./news.ts";
-import { idDigits, nameWithId } from "../../../src/core/pattern/ephemeral.ts";
+import { idDigits, isEphemeralPattern, nameWithId } from "../../../src/core/pattern/ephemeral.ts";
 
 /** A restored bolt gets back each use of a token for at most this many machines. */
 const exactUsesMax = 100;
@@ -37,6 +38,8 @@ export interface Token extends MadeToken {
   readonly revocations: News[];
   /** False for the token of a standalone server. */
   readonly isOfSpanner: boolean;
+  /** Whether its count holds for all bolts together. */
+  readonly isTotal: boolean;
 }
 
 function isFor(pattern: string, hostname: string): boolean {
@@ -83,6 +86,7 @@ export class Tokens {
         clonedAskers: new Set(),
         revocations: [],
         isOfSpanner: sent.to.config.mode === "spanner",
+        isTotal: sent.to.build.release === "current" && !isEphemeralPattern(answer.token.message.pattern),
         contacts,
       });
     } else if (answer.type === "token-revoked" && !isDryRun(sent.request)) {
@@ -316,6 +320,33 @@ export class Tokens {
       if (isRemembered) fail("whose uses are spent");
     } else if (here.length + lasting.filter((use) => this.#isInherited(use, owner, sinceUs)).length > count)
       fail("whose uses were spent at its primary");
+    else if (token.isTotal && lasting.length > count && owner.build.release === "current") {
+      const unknown = lasting.filter(
+        (use) => use !== token.uses.at(-1) && !this.#hasToCount(token, use, owner, sinceUs),
+      );
+      const ignorance = this.#truth.knowledge.ignoranceOf(unknown.flatMap(({ news }) => news ?? []));
+      if (
+        scene.judges("P6 an owner knows the uses at others", lasting.length - unknown.length > count, ignorance, [
+          owner,
+        ])
+      )
+        fail("whose uses were spent at other bolts");
+    }
+  }
+
+  /** An owner counts its own uses, those in its log, and those of the owners that it reaches. */
+  #hasToCount({ signed }: Token, use: Use, owner: SimProcess, sinceUs: number): boolean {
+    const { scene } = this.#truth;
+    const { owner: other, assignment } = use;
+    if (this.#isRecalled(use, owner, sinceUs)) return true;
+    if (other === null || mayHaveForgotten(scene, other, use.sinceUs)) return false;
+    if (other === owner) return true;
+    // For 0.6.0, which asks nobody, and so may admit a machine just after it has told its uses.
+    if (other.build.release !== "current" && use.atUs >= sinceUs) return false;
+    const { hostname } = assignment;
+    const isOwner =
+      hostname !== signed.message.pattern && other.config.patterns.some((one) => matchesText(one, hostname));
+    return isOwner && heardBy(scene, owner, sinceUs).includes(other);
   }
 
   #isRecalled({ news }: Use, owner: SimProcess, sinceUs: number): boolean {

@@ -1,15 +1,23 @@
 /** What terminal and pages say about enrollment tokens. */
 import type { TokenLines } from "../../core/policy/token-lines.ts";
 import { isSpent } from "../../core/protocol/enrollment-tokens.ts";
-import { shortId } from "./amount-text.ts";
+import { isEphemeralPattern } from "../../core/pattern/ephemeral.ts";
+import { countText, shortId } from "./amount-text.ts";
 
 interface Token {
   readonly pattern: string;
   readonly count: number;
+  readonly isTotal?: true | undefined;
   readonly used: number | null;
   readonly usesLeft: number | null;
   readonly isRevoked: boolean;
   readonly cancelled?: string;
+}
+
+/** How many machines a token lets in, such as "50 machines in total". */
+export function allowanceText({ pattern, count, isTotal }: Pick<Token, "pattern" | "count" | "isTotal">): string {
+  const where = isTotal ? "in total" : `${isEphemeralPattern(pattern) ? "at once " : ""}at each bolt`;
+  return `${countText(count, "machine")} ${where}`;
 }
 
 export function tokenState({
@@ -30,12 +38,12 @@ export function usesText({ used }: Token, missing: readonly string[]): string {
   return used === null ? "-" : `${used}${missing.length > 0 ? "+" : ""}`;
 }
 
-/** A token that has reached its count is not void (EN-2), and its state must not suggest that. */
+/** A token that has reached its count at each bolt is not void (EN-2), and its state must not suggest that. */
 export function usedNotes(tokens: readonly Token[]): string[] {
   const note =
-    "A token marked as used has reached its --count limit. " +
-    "Each bolt counts its own enrollments, so a bolt that gets its hostnames may still accept the token. To prevent that, run vigocli envoys token revoke ID";
-  return tokens.some((token) => tokenState(token) === "used") ? [note] : [];
+    "A used token from before 0.7.0 has reached its --count limit at each bolt, " +
+    "so a bolt that gets its hostnames may still accept it. To prevent that, run vigocli envoys token revoke ID";
+  return tokens.some((token) => !token.isTotal && tokenState(token) === "used") ? [note] : [];
 }
 
 /** The command that makes another token on the terms of this one. */

@@ -44,11 +44,11 @@ export type SignedAdoptionRequest = Verified<AdoptionRequest, EnvoyId>;
 export interface EnrollmentToken {
   readonly genesis: RowId;
   readonly issuer: BoltId;
-  /** 16 random bytes, which tell tokens of equal content apart. */
+  /** 16 bytes, which tell tokens of equal content apart. They are random, after `totalMark` if they begin with it. */
   readonly nonce: Uint8Array;
   /** A hostname or a pattern. */
   readonly pattern: string;
-  /** Number of keys that may enroll at each owner; one when the pattern is a hostname. */
+  /** Number of keys that may enroll: in total if the token `isTotal`, and otherwise at each owner. */
   readonly count: number;
   readonly expiresMs: number;
 }
@@ -95,7 +95,15 @@ export const statementDomains = {
   fallback: "vigo.fallback.1",
 } as const;
 
-const nonceBytes = 16;
+export const nonceBytes = 16;
+
+/** The ASCII of "intotal1". The fields of a token are positional, so this beginning of its nonce stands for a new one. */
+export const totalMark: readonly number[] = [0x69, 0x6e, 0x74, 0x6f, 0x74, 0x61, 0x6c, 0x31];
+
+/** Whether the count holds for all bolts together. Tokens with {id}, and those from before 0.7.0, count at each bolt. */
+export function isTotal({ nonce }: EnrollmentToken): boolean {
+  return totalMark.every((byte, at) => nonce[at] === byte);
+}
 
 export function encodeAssignment(assignment: Assignment): Uint8Array {
   const writer = new Writer().hex(assignment.genesis).hex(assignment.issuer).hex(assignment.envoy);

@@ -18,6 +18,8 @@ export interface IssuedEnrollmentToken {
   readonly isRevoked: boolean;
   /** The short keys of the bolts whose addresses it has. Absent if that is not known, as for tokens of 0.4.0. */
   readonly bolts?: readonly string[] | undefined;
+  /** Set if its count holds for all bolts together, and not at each. */
+  readonly isTotal?: true | undefined;
 }
 
 /** With whole keys, a page of tokens would not fit a message. */
@@ -78,7 +80,7 @@ export interface EnrollmentTokenList {
   }[];
 }
 
-/** A token with the number of its enrollments at all bolts that answered; null beyond the newest 1,500 tokens. */
+/** A token with the number of its enrollments at all bolts, as far as they are known; null beyond the newest 1,500 tokens. */
 export interface UsedEnrollmentToken extends EnrollmentTokenReport {
   readonly used: number | null;
   /** The most machines that it still lets in at one bolt; null where `used` is. */
@@ -178,6 +180,7 @@ export type EnrollmentTokenAnswer =
       readonly token: SignedEnrollmentToken | null;
       /** The endpoints that accept it. */
       readonly endpoints: readonly BoltEndpoint[];
+      readonly isTotal?: true;
       readonly lines?: TokenLines;
       /** What the dry run of a renewal would have made. */
       readonly terms?: { readonly pattern: string; readonly count: number; readonly ttlMs: number };

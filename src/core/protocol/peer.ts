@@ -200,8 +200,16 @@ type BareRequest =
   | { readonly type: "note-tokens"; readonly notes: readonly TokenNote[] }
   /** Requests what the called bolt keeps of the tokens of former bolts and of these members, by a prefix of their ids. */
   | { readonly type: "noted-tokens"; readonly id: string; readonly silent: readonly BoltId[] }
-  /** Requests the number of enrollments with each of these tokens, at the called bolt and in its copies of the silent. */
-  | { readonly type: "enrollment-token-uses"; readonly ids: readonly string[]; readonly silent: readonly BoltId[] }
+  /**
+   * Requests the number of enrollments with each of these tokens, at the called bolt and in its copies of the silent.
+   * `turn` is that of the caller's reservations for the first token, or 0.
+   */
+  | {
+      readonly type: "enrollment-token-uses";
+      readonly ids: readonly string[];
+      readonly silent: readonly BoltId[];
+      readonly turn: number;
+    }
   /** Requests the expected envoys of the called bolt; the reply is `located`, with unconfirmed ones as `held`. */
   | { readonly type: "expected" }
   /** Asks that an offline ephemeral machine give way to a newcomer at the caller. The reply is `accepted` if one has. */
@@ -302,8 +310,8 @@ export type PeerReply =
       readonly more: boolean;
       readonly copies: readonly { readonly bolt: BoltId; readonly asOfMs: number }[];
     }
-  /** The counts are in the order of the request. */
-  | { readonly type: "enrollment-token-uses"; readonly counts: readonly number[] }
+  /** The counts are in the order of the request. `reserved` counts the reservations ahead of its turn. */
+  | { readonly type: "enrollment-token-uses"; readonly counts: readonly number[]; readonly reserved: number }
   | { readonly type: "enrolled"; readonly assignment: SignedAssignment }
   | {
       readonly type: "reassigned";

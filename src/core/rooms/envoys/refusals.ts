@@ -13,6 +13,12 @@ export const busy: Refusal = {
   retryAfterS: 5,
 };
 
+export const counting: Refusal = {
+  code: "BUSY",
+  message: "Other machines are enrolling with this token, and the bolts are counting its uses.",
+  retryAfterS: 1,
+};
+
 export const remembering: Refusal = {
   code: "REMEMBERING",
   message: "The server has just started or was restored, and resumes by itself once it has caught up with its peers.",

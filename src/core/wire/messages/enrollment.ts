@@ -91,6 +91,7 @@ const issuedToken: Codec<IssuedEnrollmentToken, wire.IssuedVoucher> = codec(wire
   expiresMs: count,
   isRevoked: named("revoked", flag),
   bolts: tokenBolts,
+  isTotal: trueOrAbsent,
 });
 
 export const tokensReply: Codec<Reply<"enrollment-tokens">, wire.VouchersReply> = codec(wire.VouchersReplySchema, {
@@ -109,6 +110,7 @@ const note: Codec<TokenNote, wire.VoucherNote> = codec(wire.VoucherNoteSchema, {
   heir: nullable(boltId),
   spent: uint32,
   bolts: tokenBolts,
+  isTotal: trueOrAbsent,
 });
 
 export const noteTokens: Codec<Request<"note-tokens">, wire.NoteVouchers> = codec(wire.NoteVouchersSchema, {
@@ -133,11 +135,12 @@ export const notedTokensReply: Codec<Reply<"noted-tokens">, wire.NotedVouchersRe
 export const tokenUses: Codec<Request<"enrollment-token-uses">, wire.VoucherUses> = codec(wire.VoucherUsesSchema, {
   ids: list(tokenId, enrollmentTokenLimits.counted),
   silent: list(boltId),
+  turn: count,
 });
 
 export const tokenUsesReply: Codec<Reply<"enrollment-token-uses">, wire.VoucherUsesReply> = codec(
   wire.VoucherUsesReplySchema,
-  { counts: list(uint32, enrollmentTokenLimits.counted) },
+  { counts: list(uint32, enrollmentTokenLimits.counted), reserved: uint32 },
 );
 
 export const revokeToken: Codec<Request<"revoke-enrollment-token">, wire.RevokeVoucher> = codec(

@@ -51,11 +51,17 @@ const takenOutSchema = answer("taken-out", {
 const tokenId = z.string().min(1).max(64).describe("A token: its id or the beginning of it.");
 const tokenCount = z.number().int().min(1).max(100_000);
 
+const isTotal = z
+  .literal(true)
+  .exactOptional()
+  .describe("Set if its count holds for all bolts together. Otherwise it holds at each bolt.");
+
 const madeSchema = answer("voucher", {
   voucher: voucherSchema.omit({ issuer: true, issuerName: true }).nullable(),
   doors: z.array(doorSchema).describe("The bolts that agents may present it to."),
   token: z.string().nullable().describe("The text that agents enroll with."),
   install: z.string().exactOptional().describe("The bootstrap line of this server, up to the token."),
+  isTotal,
   lines: z
     .object({ all: z.string().nullable(), some: strings })
     .exactOptional()
@@ -89,7 +95,7 @@ export const enrollmentVerbs = {
         .describe(
           "A hostname, or a pattern of hostnames, that may enroll with it. With {id} in it, the token names its machines.",
         ),
-      count: tokenCount.default(1).describe("How many agents it lets in at each owner."),
+      count: tokenCount.default(1).describe("How many agents it lets in, in total; with {id}, at once at each bolt."),
       ttl: duration(enrollmentTokenLimits.lifetime).prefault("24h").describe("How long it may be used."),
       dryRun,
     }),
@@ -104,7 +110,7 @@ export const enrollmentVerbs = {
     about: "Makes a new token on the terms of another, which stays as it is; the answer holds the text.",
     input: z.strictObject({
       token: tokenId,
-      count: maybe(tokenCount).describe("How many agents it lets in at each owner; else as many as the old one."),
+      count: maybe(tokenCount).describe("As for a new token; else the count of the old one."),
       ttl: maybe(duration(enrollmentTokenLimits.lifetime)).describe(
         "How long it may be used; else as long as the old one.",
       ),
@@ -124,7 +130,11 @@ export const enrollmentVerbs = {
       vouchers: z.array(
         voucherSchema.extend({
           used: z.number().nullable(),
-          usesLeft: z.number().nullable().describe("The most machines that it still lets in at one bolt."),
+          isTotal,
+          usesLeft: z
+            .number()
+            .nullable()
+            .describe("The machines that it still lets in; without `isTotal`, the most at one bolt."),
           madeMs: z.number(),
           isRevoked: z.boolean(),
           createdBy,
@@ -147,7 +157,10 @@ export const enrollmentVerbs = {
     request: () => ({ type: "token-list" }),
     from: "token-list",
     json: ({ tokens, more, missing, copies }) => ({
-      vouchers: tokens.map(({ bolts: _bolts, ...token }) => token),
+      vouchers: tokens.map(({ bolts: _bolts, isTotal: total, ...token }) => ({
+        ...token,
+        ...(total && { isTotal: total }),
+      })),
       more,
       missing,
       copies,

@@ -2,10 +2,11 @@
 import { basename } from "node:path";
 import type { Command } from "commander";
 import { enrollmentTokenId, type SignedEnrollmentToken } from "../../../core/fleet-model/statement.ts";
-import { ageText, countText, shortId } from "../../../adapters/wording/amount-text.ts";
+import { ageText, shortId } from "../../../adapters/wording/amount-text.ts";
 import { foreignTokenRefusal } from "../../../adapters/wording/foreign-token.ts";
 import { tokenNotes } from "../../../adapters/wording/journal-text.ts";
 import {
+  allowanceText,
   lineWarnings,
   tokenState,
   unheardRevocationText,
@@ -13,8 +14,7 @@ import {
   usesText,
 } from "../../../adapters/wording/token-text.ts";
 import { quoted } from "../../../core/kernel/text.ts";
-import { matchesText, parsePattern } from "../../../core/pattern/glob.ts";
-import { restPattern } from "../../../core/roster/rest.ts";
+import { parsePattern } from "../../../core/pattern/glob.ts";
 import { overlap } from "../../../core/pattern/overlap.ts";
 import { askStatus } from "../members/status.ts";
 import { wallText } from "../../../core/kernel/time.ts";
@@ -46,8 +46,8 @@ import { usualGroupCount } from "../../../core/protocol/ephemeral.ts";
 import { fromMail } from "../../../adapters/input/mail.ts";
 
 export interface Outputs {
-  readonly "envoys token create": Mutation<"token-create", "voucher" | "doors" | "token" | "lines">;
-  readonly "envoys token renew": Mutation<"token-renew", "voucher" | "doors" | "token" | "lines">;
+  readonly "envoys token create": Mutation<"token-create", "voucher" | "doors" | "token" | "isTotal" | "lines">;
+  readonly "envoys token renew": Mutation<"token-renew", "voucher" | "doors" | "token" | "isTotal" | "lines">;
   readonly "envoys token list": Answer<"token-list">["vouchers"];
   readonly "envoys token uses": Answer<"token-envoys">["envoys"];
   readonly "envoys token revoke": Mutation<"token-revoke", "voucher" | "unheard"> & {
@@ -77,7 +77,7 @@ export function addEnvoyTokenCommands(envoys: Command, host: CliHost): void {
     )
     .option(
       "--count <n>",
-      `how many machines each bolt lets in with it; with {id}, at once, and ${usualGroupCount} unless given`,
+      `how many machines it lets in, in total; with {id}, at once at each bolt, and ${usualGroupCount} unless given`,
       "1",
     )
     .option(
@@ -96,7 +96,8 @@ export function addEnvoyTokenCommands(envoys: Command, host: CliHost): void {
     const isGroup = isEphemeralPattern(pattern) && create.getOptionValueSource("count") === "default";
     const { ttl, dryRun } = options;
     const count = isGroup ? usualGroupCount : countIn(options.count, "create");
-    const would = () => `make a token for ${pattern}, valid for ${ttl}`;
+    const would = ({ isTotal }: Made) =>
+      `make a token for ${pattern}: ${allowanceText({ pattern, count, isTotal })}, valid for ${ttl}`;
     return handOut(
       session,
       options,
@@ -118,7 +119,7 @@ function addRenew(group: Command, host: CliHost): void {
       "Make a new token for the same hostnames, count and lifetime, also after founding or a join has ended the old one. The old one stays as it is.",
     )
     .argument("<token>", "its id or the beginning of it; or its text")
-    .option("--count <n>", "how many machines each bolt lets in with it, in place of the old count")
+    .option("--count <n>", "how many machines it lets in, in place of the old count")
     .option("--ttl <duration>", "how long it may be used, in place of the old lifetime")
     .option("--out <file>", "write it to a new file (0600) instead of stdout");
   withExample(renew, "vigocli envoys token renew 4f2a --out new.txt", 'vigocli envoys token renew "$(cat token.txt)"');
@@ -135,8 +136,8 @@ function addRenew(group: Command, host: CliHost): void {
         const terms = `${quoted(withoutTag(signed.message.pattern))} --count ${count ?? signed.message.count}`;
         throw new Refused({ ...refusal, next: `vigocli envoys token create ${terms} --ttl ${ttl ?? "DURATION"}` });
       });
-    const would = ({ terms }: Made) =>
-      `renew the token ${shortId(token)}${terms === undefined ? "" : ` for ${terms.pattern}: ${countText(terms.count, "machine")}, valid for ${ageText(terms.ttlMs)}`}`;
+    const would = ({ terms, isTotal }: Made) =>
+      `renew the token ${shortId(token)}${terms === undefined ? "" : ` for ${terms.pattern}: ${allowanceText({ ...terms, isTotal })}, valid for ${ageText(terms.ttlMs)}`}`;
     return handOut(session, options, would, ask, "");
   });
 }
@@ -302,22 +303,16 @@ function termsOf(signed: SignedEnrollmentToken): NonNullable<VerbInput<"token-re
   return { id: enrollmentTokenId(signed), issuer, pattern, count, expiresMs };
 }
 
-/**
- * The names of the bolts whose patterns share a hostname with this one, and of the one that takes the rest if an example
- * falls to it. Null outside a spanner, or if unknown.
- */
-async function ownersOf(session: Session, pattern: string): Promise<readonly string[] | null> {
+/** Whether no bolt's patterns share a hostname with this one, and none takes the rest. False outside a spanner, or if unknown. */
+async function isUnowned(session: Session, pattern: string): Promise<boolean> {
   const status = await askStatus(session).catch(refusalIn);
   const wanted = parsePattern(pattern);
-  if ("code" in status || status.mode !== "spanner" || !wanted.ok) return null;
+  if ("code" in status || status.mode !== "spanner" || !wanted.ok) return false;
   const isShared = (text: string): boolean => {
     const claimed = parsePattern(text);
     return claimed.ok && overlap(wanted.value, claimed.value) !== undefined;
   };
-  const example = overlap(wanted.value, restPattern) ?? "";
-  const hasRest = !status.bolts.some(({ patterns }) => patterns.some((text) => matchesText(text, example)));
-  const owners = status.bolts.filter(({ patterns, takesRest }) => patterns.some(isShared) || (takesRest && hasRest));
-  return owners.map(({ name }) => name);
+  return !status.bolts.some(({ patterns, takesRest }) => takesRest || patterns.some(isShared));
 }
 
 function countIn(text: string, command: string): number {
@@ -337,29 +332,28 @@ async function handOut(
 ): Promise<void> {
   const { dryRun } = options;
   const { answer, shown, keptIn } = await askForSecret(session, options, ask, ({ token }) => token);
-  const { voucher, doors, install, lines } = answer;
+  const { voucher, doors, install, isTotal, lines } = answer;
   const pattern = withoutTag((voucher ?? answer.terms)?.pattern ?? typed);
   const would = wouldOf(answer);
   const json = {
     voucher,
     doors,
     token: shown,
+    ...(isTotal && { isTotal }),
     ...(lines && { lines }),
     ...dryRunFields(dryRun, would),
     ...session.unconfirmed.field(),
   };
   if (!session.isTable) session.showFacts([], json, shown ?? voucher?.id ?? "");
-  const owners = await ownersOf(session, globOfToken(pattern));
   for (const warning of lineWarnings(lines)) session.note(warning);
-  if (owners?.length === 0) {
+  if (await isUnowned(session, globOfToken(pattern))) {
     session.note(`Warning: no bolt's patterns match ${pattern}, so enrolling fails unless the hostname is pinned.`);
     session.note(
       "If the name is correct, give a bolt a matching pattern, or let one take the rest (spanner.take_rest).",
     );
   }
   if (voucher === null) return session.note(dryRunNote(would));
-  const each = owners !== null && owners.length > 1 ? ` at each of the ${owners.length} bolts that it matches` : "";
-  const uses = `${countText(voucher.count, "machine")}${isEphemeralPattern(pattern) ? " at once" : ""}${each}`;
+  const uses = allowanceText({ ...voucher, isTotal });
   session.note(`Token ${shortId(voucher.id)} for ${voucher.pattern}: ${uses}, until ${wallText(voucher.expiresMs)}.`);
   session.note(
     keptIn === null

@@ -17,7 +17,7 @@ import { ShownOnce, ttlField } from "./shown-once.tsx";
 import type { OrderDefinition } from "./use-order.ts";
 import { useLive } from "../live.ts";
 import { globOfToken, isEphemeralPattern } from "../../../core/pattern/ephemeral.ts";
-import { lineWarnings } from "../../../adapters/wording/token-text.ts";
+import { allowanceText, lineWarnings } from "../../../adapters/wording/token-text.ts";
 import { usualGroupCount } from "../../../core/protocol/ephemeral.ts";
 
 export const addMachine: OrderDefinition<"token-create"> = {
@@ -34,7 +34,7 @@ export const addMachine: OrderDefinition<"token-create"> = {
       label: "Machines",
       initial: (value) => String(isEphemeralPattern(value("pattern")) ? usualGroupCount : 1),
       max: 100_000,
-      hint: "How many may enroll with it at each bolt.",
+      hint: "How many may enroll with it in total. With {id}: at once at each bolt.",
     },
     ttlField("24h"),
   ],
@@ -44,8 +44,8 @@ export const addMachine: OrderDefinition<"token-create"> = {
       `vigocli envoys token create --count ${value("count")}${optionText("ttl", value("ttl"))}`,
       value("pattern"),
     ),
-  preview: ({ lines }, value) => {
-    const machines = countText(Number(value("count")), "machine");
+  preview: ({ isTotal, lines }, value) => {
+    const machines = allowanceText({ pattern: value("pattern"), count: Number(value("count")), isTotal });
     if (!isEphemeralPattern(value("pattern")))
       return (
         `A token will let ${machines} enroll as ${value("pattern")}. ` +
@@ -54,8 +54,8 @@ export const addMachine: OrderDefinition<"token-create"> = {
     return (
       <>
         <p>
-          A token will name its machines {value("pattern")}. Each bolt takes <b>{machines} at once,</b> counting those
-          that are gone and not yet forgotten. Whoever has it gets their policy, with its secrets.
+          A token will name its machines {value("pattern")}. It allows <b>{machines},</b> counting those that are gone
+          and not yet forgotten. Whoever has it gets their policy, with its secrets.
         </p>
         {lineWarnings(lines).map((warning) => (
           <p key={warning}>{warning}</p>

@@ -77,7 +77,7 @@ test("a standby outlives wrong tokens in its copy", () => {
 });
 
 test("fractions of a millisecond pass, and so does what a later release may add", () => {
-  const note = ["t", key, "web*", 1, 0.5, 2.5, 1.5, null, 0, [], "more"];
+  const note = ["t", key, "web*", 1, 0.5, 2.5, 1.5, null, 0, [], true, "more"];
   expect(savedTokenNotes(new Map([["vouchers-of-others", JSON.stringify([note])]])).byId.size).toBe(1);
   expect(savedMoves(new Map([["rebalance", '{"perS":5,"more":1}']])).rebalance?.perS).toBe(5);
 });

@@ -88,10 +88,10 @@ const answers: Answers = (verb, input) => {
     case "invite":
       return { answer: "invited", invite: null, bundle: null, code: null, dryRun: true };
     case "token-create":
-      return { answer: "voucher", voucher: null, doors: [], token: null, dryRun: true };
+      return { answer: "voucher", voucher: null, doors: [], token: null, isTotal: true, dryRun: true };
     case "token-renew": {
       const terms = { pattern: "web1", count: 3, ttlMs: 7_200_000 };
-      return { answer: "voucher", voucher: null, doors: [], token: null, terms, dryRun: true };
+      return { answer: "voucher", voucher: null, doors: [], token: null, isTotal: true, terms, dryRun: true };
     }
     case "join":
       return json({ type: "joined", bolt: west, sponsor: east, admit: null, dryRun: true });
@@ -241,9 +241,12 @@ const lines: Readonly<Record<string, readonly [line: string, would: string]>> = 
   "spanner bolt activate": ["spanner bolt activate west-1", "let west-1 take envoys again"],
   "envoys token create": [
     "envoys token create web1.east.example.com --ttl 2h",
-    "make a token for web1.east.example.com, valid for 2h",
+    "make a token for web1.east.example.com: 1 machine in total, valid for 2h",
   ],
-  "envoys token renew": ["envoys token renew cd --ttl 2h", "renew the token cd for web1: 3 machines, valid for 2 h"],
+  "envoys token renew": [
+    "envoys token renew cd --ttl 2h",
+    "renew the token cd for web1: 3 machines in total, valid for 2 h",
+  ],
   "envoys token revoke": ["envoys token revoke cd", "withdraw the token cdcdcdcdcd for web-\\*"],
   "envoys remove": ["envoys remove web-1", "take web-1.east.example.com out of the fleet"],
   "envoys replace": ["envoys replace web-1", "let the next key in as web-1.east.example.com"],

@@ -13,25 +13,25 @@ function spanner(): HarnessApi {
   return api;
 }
 
-test("a new token says how many bolts count it, and warns if none owns its hostnames", async () => {
+test("a new token says that its count is a total, and warns if none owns its hostnames", async () => {
   const api = spanner();
   for (const rest of ["db1.nowhere.test", "db*.nowhere.test --dry-run"])
     expect((await api.cli(`envoys token create ${rest}`)).err).toContain("no bolt's patterns match");
   const { err } = await api.cli("envoys token create * --count 50 --out token.txt");
   expect(err).not.toContain("no bolt's");
-  expect(err).toContain("50 machines at each of the 2 bolts");
+  expect(err).toContain("50 machines in total, until");
   expect(err).toMatch(/--token-file token.txt && systemctl start vigo\n.* --token-file token.txt\n/u);
 });
 
-test("a new token counts the bolt that takes the rest, unless a pattern has all its names", async () => {
+test("a new token has an owner in the bolt that takes the rest, and one with {id} counts at each bolt", async () => {
   const harness = new Harness("east", "west");
   const east = harness.bolt("east", { patterns: [], takesRest: true });
   harness.bolt("west", { patterns: ["db*.example.com"] });
   harness.link();
   const api = new HarnessApi(harness, east);
   const said = async (pattern: string) => (await api.cli(`envoys token create ${pattern} --count 50`)).err;
-  expect(await said("*.example.com")).toContain("50 machines at each of the 2 bolts");
-  expect(await said("db1*.example.com")).toContain("50 machines, until");
+  expect(await said("{id}.example.com")).toContain("50 machines at once at each bolt, until");
+  expect(await said("{id}.example.com --dry-run")).toContain("50 machines at once at each bolt, valid");
   expect(await said("web*.example.com")).not.toContain("no bolt's");
 });
 

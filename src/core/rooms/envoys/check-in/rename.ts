@@ -32,15 +32,26 @@ import { endRenamedMove } from "../moves/known-moves.ts";
 import { arrivedState, renamedRecord } from "../records/placement-transitions.ts";
 import { mustWait, writeRecord, writeRecords } from "../records/record-writer.ts";
 import * as refusals from "../refusals.ts";
-import { envoysLimits, type EnvoysContext, type EnvoysContinuation, type EnvoysRoom, type Rename } from "../state.ts";
+import {
+  envoysLimits,
+  type EnvoysContext,
+  type EnvoysContinuation,
+  type EnvoysRoom,
+  type Rename,
+  type Applicant,
+  type Tally,
+} from "../state.ts";
 import { takenElsewhere } from "../records/lookup.ts";
 import { whyNotAccepted } from "../../accepted-bolts.ts";
 import { noteUsedToken } from "../enrollment/kept-tokens.ts";
+import { reserveUse } from "../enrollment/reservations.ts";
 import { logUse } from "../removals/token-uses.ts";
 import { isEphemeral, isEphemeralPattern } from "../../../pattern/ephemeral.ts";
 import { whyNoRoom } from "../ephemeral/admission.ts";
 
-type RenameRequest = Extract<AgentRequest, { type: "enroll" }> & { readonly renames: Placement };
+type RenameRequest = Pick<Extract<AgentRequest, { type: "enroll" }>, "hostname" | "token"> & {
+  readonly renames: Placement;
+};
 
 /** Renames an envoy of this bolt for its agent. Asked again, it gives the same answer and spends nothing. */
 export function renameAgent(
@@ -49,6 +60,7 @@ export function renameAgent(
   envoy: EnvoyId,
   request: RenameRequest,
   ctx: EnvoysContext,
+  tally?: Tally,
 ): void {
   const refuse = (refusal: Refusal): void => ctx.respond(call, refusedReply("enrolled", refusal));
   const parsed = parseHostname(request.hostname);
@@ -69,7 +81,7 @@ export function renameAgent(
   const owner = routing.route(rename.hostname)?.owner.bolt;
   if (owner === undefined)
     return ctx.respond(call, { type: "refused", refusal: refusals.noOwner(rename.hostname, routing) });
-  if (owner === ctx.world.self) return grantName(room, call, rename, "enrolled", ctx);
+  if (owner === ctx.world.self) return grantName(room, call, rename, "enrolled", ctx, tally);
   const rejected = whyNotAccepted(owner, ctx.world);
   if (rejected !== null) return refuse(rejected);
   room.offers.set(envoy, owner);
@@ -84,7 +96,14 @@ function whyNotNow(room: EnvoysRoom, envoy: EnvoyId, world: World): Refusal | nu
 }
 
 /** Grants a hostname of this bolt to an envoy of the caller. */
-export function renameForPeer(room: EnvoysRoom, call: CallId, from: BoltId, rename: Rename, ctx: EnvoysContext): void {
+export function renameForPeer(
+  room: EnvoysRoom,
+  call: CallId,
+  from: BoltId,
+  rename: Rename,
+  ctx: EnvoysContext,
+  tally?: Tally,
+): void {
   const refuse = (refusal: Refusal): void => ctx.respond(call, refusedReply("peer-enrolled", refusal));
   const { envoy, hostname, last } = rename;
   if (last.owner !== from) return refuse(refusals.statementInvalid("the placement does not name the bolt that asks"));
@@ -96,15 +115,39 @@ export function renameForPeer(room: EnvoysRoom, call: CallId, from: BoltId, rena
     if (record.state.type === "held") return refuse(refusals.checkInFirst);
   }
   const owner = ctx.world.roster.routing().route(hostname)?.owner.bolt;
-  if (owner === ctx.world.self) return grantName(room, call, rename, "peer-enrolled", ctx);
+  if (owner === ctx.world.self) return grantName(room, call, rename, "peer-enrolled", ctx, tally);
   refuse(refusals.ownerUnavailable(owner === undefined ? null : nameOf(ctx.world, owner)));
 }
 
+/** Decides a rename anew once the uses of its token are counted, since the envoy may have moved meanwhile. */
+export function resumeRename(
+  room: EnvoysRoom,
+  { call, form, newcomer }: Applicant,
+  ctx: EnvoysContext,
+  tally: Tally,
+): void {
+  const last = required(newcomer.last, "a rename has no placement");
+  if (ctx.world.phase !== "member") ctx.respond(call, refusedReply(form, refusals.busy));
+  else if (form === "enrolled") renameAgent(room, call, newcomer.envoy, { ...newcomer, renames: last }, ctx, tally);
+  else renameForPeer(room, call, last.owner, { ...newcomer, last }, ctx, tally);
+}
+
 /** Stores the envoy under its new name. The license is not checked, because the fleet does not grow. */
-function grantName(room: EnvoysRoom, call: CallId, rename: Rename, type: EnrollmentReply, ctx: EnvoysContext): void {
+function grantName(
+  room: EnvoysRoom,
+  call: CallId,
+  rename: Rename,
+  type: EnrollmentReply,
+  ctx: EnvoysContext,
+  tally?: Tally,
+): void {
   const refusal =
-    whyNotNamed(room, rename, ctx.world) ?? whyNoRoom(room, rename.token.message) ?? takenElsewhere(rename, ctx.world);
+    whyNotNamed(room, rename, ctx.world, tally) ??
+    whyNoRoom(room, rename.token.message) ??
+    takenElsewhere(rename, ctx.world);
   if (refusal !== null) return ctx.respond(call, refusedReply(type, refusal));
+  if (tally === undefined && reserveUse(room, { call, form: type, newcomer: { ...rename, isRename: true } }, ctx))
+    return;
   const { envoy, hostname, token, last: base } = rename;
   const self = required(ctx.world.self, "the owner of a hostname has no key");
   const former = room.ledger.get(envoy)?.record;
@@ -112,7 +155,7 @@ function grantName(room: EnvoysRoom, call: CallId, rename: Rename, type: Enrollm
   writeRecord(room, record, true, { type, call }, ctx);
   if (type === "enrolled" && former !== undefined)
     ctx.note({ what: "envoy-renamed", detail: renameText(envoy, former.hostname, hostname) });
-  logUse(room, token, record, ctx.world);
+  logUse(room, token, record, ctx.world, tally);
   noteUsedToken(room, token, ctx);
 }
 

@@ -91,8 +91,8 @@ function keptReports(room: EnvoysRoom, noted: readonly MemberReply[], world: Wor
 
 /** A cancelled token counts as revoked, so that a program which knows only that field does not take it for open. */
 function keptReport(room: EnvoysRoom, note: TokenNote, keeper: BoltId, world: World): EnrollmentTokenReport {
-  const { id, issuer, pattern, count, madeMs, expiresMs, asOfMs, bolts } = note;
-  const terms = { id, issuer, issuerName: nameOf(world, issuer), pattern, count, madeMs, expiresMs, bolts };
+  const { id, issuer, pattern, count, madeMs, expiresMs, asOfMs, bolts, isTotal } = note;
+  const terms = { id, issuer, issuerName: nameOf(world, issuer), pattern, count, madeMs, expiresMs, bolts, isTotal };
   const report = { ...terms, isRevoked: isRevoked(room, id, world), keptBy: nameOf(world, keeper), asOfMs };
   const heir = heirOf(note, world);
   if (heir !== null) return { ...report, heir: nameOf(world, heir) };

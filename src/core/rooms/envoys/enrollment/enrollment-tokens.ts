@@ -1,6 +1,6 @@
 /**
  * Makes, lists and revokes enrollment tokens. Each lets a number of agents enroll whose hostname matches its pattern.
- * This bolt signs them and remembers them until they expire; the owner of a hostname counts their uses (EN-2).
+ * This bolt signs them and remembers them until they expire; the owners of its hostnames count the uses (EN-2).
  *
  * The maker of a token revokes it: its PROFILE names the id to every owner until the token would have expired (EN-7).
  * When the maker is away or refuses, the bolt that is asked does so, by the token's text or a keeper's note.
@@ -10,9 +10,8 @@
  *   request --who made it?--> the maker --stored--> named in its PROFILE
  *                             away or unknown, terms known --stored here--> named in this bolt's PROFILE
  */
-import { encodeEnrollmentToken, statementLimits } from "../../../fleet-model/statement.ts";
+import { encodeEnrollmentToken, nonceBytes, statementLimits, totalMark } from "../../../fleet-model/statement.ts";
 import { required } from "../../../kernel/assert.ts";
-import { Writer } from "../../../kernel/bytes.ts";
 import { sha256Hex } from "../../../kernel/digest.ts";
 import type { BoltId } from "../../../kernel/id.ts";
 import { ofMs } from "../../../kernel/time.ts";
@@ -32,6 +31,8 @@ import { nameOf } from "../../../roster/names.ts";
 import type { CallId, CallOutcome, World } from "../../context.ts";
 import { missingBolts, type MemberReply, type Question } from "../../gather.ts";
 import { whyNoWrites } from "../../storage.ts";
+import { totalUses } from "../removals/token-uses.ts";
+import { reservedBefore } from "./reservations.ts";
 import { usesLeft } from "./uses-left.ts";
 import * as refusals from "../refusals.ts";
 import {
@@ -80,22 +81,23 @@ export function makeEnrollmentToken(
   const open = openTokens(room, world);
   if (open.length >= enrollmentTokenLimits.open)
     return refuse(caller, refusals.tooManyEnrollmentTokens(enrollmentTokenLimits.open), ctx);
+  const isTotal = !isEphemeralPattern(parsed.value);
   if (dryRun)
     return ctx.respond(call, {
       type: "token-created",
       token: null,
       endpoints: [],
-      ...linesOf(parsed.value, world),
+      ...meaningOf(parsed.value, world),
       ...(type === "token-renew" && { terms: { pattern: withoutTag(parsed.value), count, ttlMs } }),
       dryRun: true,
     });
   // The nonce need not be secret: it is the signature that cannot be guessed.
-  const nonce = new Writer();
-  for (let byte = 0; byte < 16; byte++) nonce.byte(random.below(256));
+  const nonce = Uint8Array.from({ length: nonceBytes }, () => random.below(256));
+  if (isTotal) nonce.set(totalMark);
   const token = {
     genesis: required(world.roster.view().genesis, "a member has no genesis"),
     issuer: required(world.self, "a member has no key"),
-    nonce: nonce.finish(),
+    nonce,
     pattern: parsed.value,
     count,
     expiresMs: world.wallMs + ttlMs,
@@ -106,7 +108,7 @@ export function makeEnrollmentToken(
   const bolts = endpoints.map(({ bolt }) => shortKeyOf(bolt));
   const terms = { id, genesis, pattern: token.pattern, count, madeMs: world.wallMs, expiresMs, bolts };
   // The token is added before it is stored, so that the write of another one made meanwhile includes both.
-  room.tokens = [...heldTokens(room, world), { ...terms, isRevoked: false }];
+  room.tokens = [...heldTokens(room, world), { ...terms, ...(isTotal && { isTotal }), isRevoked: false }];
   room.unsignedTokens.add(id);
   ctx.store([tokensSetting(room)], [{ type: "enrollment-token", token }], {
     type: "enrollment-token",
@@ -123,9 +125,13 @@ function patternForToken(text: string, { random }: EnvoysContext): Outcome<strin
   return parsed.ok ? done(parsed.value.text) : parsed;
 }
 
-/** For a new ephemeral token, the lines of the live policy that its machines can get. */
-export function linesOf(pattern: string, { policy }: World): { readonly lines?: TokenLines } {
-  return policy !== null && isEphemeralPattern(pattern) ? { lines: linesForToken(policy.policy.lines, pattern) } : {};
+/** What a new token allows: a total, or if it is ephemeral, the lines of the live policy that its machines can get. */
+export function meaningOf(
+  pattern: string,
+  { policy }: World,
+): { readonly isTotal?: true; readonly lines?: TokenLines } {
+  if (!isEphemeralPattern(pattern)) return { isTotal: true };
+  return policy === null ? {} : { lines: linesForToken(policy.policy.lines, pattern) };
 }
 
 /** The id under which bolts count the machines of a token. The record of an ephemeral one may not name its token. */
@@ -165,11 +171,16 @@ export function countUses(
   ctx: EnvoysContext,
 ): void {
   const ids = list.tokens.slice(0, enrollmentTokenLimits.counted).map(usesIdOf);
-  if (ids.length === 0) return answerTokens(call, list, [], ctx);
-  const request = { type: "enrollment-token-uses", ids, silent } as const;
+  if (ids.length === 0) return answerTokens(room, call, list, [], ctx);
+  const request = { type: "enrollment-token-uses", ids, silent, turn: 0 } as const;
   ctx.gather(
     call,
-    { kind: "records", bolts, request, own: tokenUses(room, request, ctx.world) },
+    {
+      kind: "records",
+      bolts,
+      request,
+      own: tokenUses(room, request, required(ctx.world.self, "a member has no key"), ctx.world),
+    },
     { type: "uses", list },
   );
 }
@@ -177,15 +188,17 @@ export function countUses(
 /** The number of agents enrolled with each token here, and at this bolt's absent primaries and standbys. */
 export function tokenUses(
   room: EnvoysRoom,
-  { ids, silent }: Extract<PeerRequest, { type: "enrollment-token-uses" }>,
+  { ids, silent, turn }: Extract<PeerRequest, { type: "enrollment-token-uses" }>,
+  bolt: BoltId,
   world: World,
 ): PeerReply {
   const counts = ids.map((id) => listedUses(room, id, silent, world));
-  return { type: "enrollment-token-uses", counts };
+  return { type: "enrollment-token-uses", counts, reserved: reservedBefore(room, ids[0] ?? "", { turn, bolt }, world) };
 }
 
 /** The last step of `envoys token list`: sums each token's uses over all bolts, and answers the operator. */
 export function answerTokens(
+  room: EnvoysRoom,
   call: CallId,
   list: EnrollmentTokenList,
   replies: readonly MemberReply[],
@@ -201,8 +214,10 @@ export function answerTokens(
     const isCounted = at < enrollmentTokenLimits.counted && token.cancelled === undefined;
     if (!isCounted) return { ...token, used: null, usesLeft: null };
     const uses = new Map(counts.map(({ bolt, each }) => [bolt, each[at] ?? 0]));
-    const used = [...uses.values()].reduce((sum, each) => sum + each, 0);
-    return { ...token, used, usesLeft: usesLeft(token, uses, ctx.world) };
+    const used = token.isTotal
+      ? totalUses(room, token, uses, ctx.world)
+      : [...uses.values()].reduce((sum, each) => sum + each, 0);
+    return { ...token, used, usesLeft: usesLeft(token, used, uses, ctx.world) };
   });
   const missing = [...new Set([...list.missing, ...silent])];
   ctx.respond(call, { type: "token-list", tokens, more, missing, copies });
@@ -255,8 +270,9 @@ function issuedOf({
   expiresMs,
   isRevoked: is,
   bolts,
+  isTotal,
 }: KeptEnrollmentToken): IssuedEnrollmentToken {
-  return { id, pattern, count, madeMs, expiresMs, isRevoked: is, bolts };
+  return { id, pattern, count, madeMs, expiresMs, isRevoked: is, bolts, isTotal };
 }
 
 /** All tokens in these replies, with the bolts that made them. */

@@ -16,6 +16,7 @@ import { canRise, comparePlacements, firstPlacement, type Placement } from "../.
 import { isEnrolling, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import {
   enrollmentTokenId,
+  isTotal,
   type SignedAssignment,
   type SignedEnrollmentToken,
 } from "../../../fleet-model/statement.ts";
@@ -38,15 +39,16 @@ import { waitReply } from "../check-in/replies.ts";
 import { isRemembering } from "../removals/catch-up.ts";
 import { isRevoked } from "./enrollment-tokens.ts";
 import { inheritedUses, noteUsedToken } from "./kept-tokens.ts";
+import { reserveUse } from "./reservations.ts";
 import { fallbackAbove } from "../check-in/fallback-list.ts";
 import { latestRecords, toLocated, withLastKnown, locateQuestion } from "../records/lookup.ts";
 import { enrolledRecord } from "../records/placement-transitions.ts";
 import { isFull, hasCurrentAssignment, mustWait, writeRecord } from "../records/record-writer.ts";
 import * as refusals from "../refusals.ts";
-import type { EnvoysRoom, EnvoysContext, EnvoysContinuation } from "../state.ts";
+import type { Applicant, EnvoysRoom, EnvoysContext, EnvoysContinuation, Tally } from "../state.ts";
 import { unconfirmedHere } from "../check-in/unconfirmed.ts";
 import { isCountingUses } from "../standby/copy-walk.ts";
-import { hasForgottenUse, logUse, spentUses, usesAtPartners } from "../removals/token-uses.ts";
+import { hasForgottenUse, logUse, noTally, spentUses, totalUses, usesAtPartners } from "../removals/token-uses.ts";
 import { isEphemeral, isEphemeralPattern, tokenPatternOf } from "../../../pattern/ephemeral.ts";
 import { standInFor, whyNotItsName, whyShutOut } from "../ephemeral/admission.ts";
 import { makePlace } from "../ephemeral/giving-way.ts";
@@ -61,7 +63,7 @@ const searchedMembersMax = 64;
 const unservedMax = 1_000;
 
 /** The form of the reply: to an agent, or to a peer on behalf of one. */
-export type EnrollmentReply = "enrolled" | "peer-enrolled";
+export type EnrollmentReply = Applicant["form"];
 
 /** Enrolls an agent without a record at the owner of its hostname. */
 export function enrollByRoute(room: EnvoysRoom, call: CallId, newcomer: EnrollmentRequest, ctx: EnvoysContext): void {
@@ -69,7 +71,7 @@ export function enrollByRoute(room: EnvoysRoom, call: CallId, newcomer: Enrollme
   const routing = ctx.world.roster.routing();
   const owner = enrollingBolt(newcomer, ctx.world);
   if (owner === undefined) return ctx.respond(call, refusedReply("enrolled", refusals.noOwner(hostname, routing)));
-  if (owner === ctx.world.self) return enrollHere(room, call, newcomer, "enrolled", ctx);
+  if (owner === ctx.world.self) return enrollHere(room, { call, form: "enrolled", newcomer }, ctx);
   enrollAt(owner, call, newcomer, ctx);
 }
 
@@ -94,7 +96,7 @@ export function enrollForPeer(room: EnvoysRoom, call: CallId, newcomer: Enrollme
     const refusal = refusals.ownerUnavailable(owner === undefined ? null : nameOf(ctx.world, owner));
     return ctx.respond(call, refusedReply("peer-enrolled", refusal));
   }
-  enrollHere(room, call, newcomer, "peer-enrolled", ctx);
+  enrollHere(room, { call, form: "peer-enrolled", newcomer }, ctx);
 }
 
 export function onRelayedEnrollment(
@@ -172,16 +174,12 @@ export function answerKnown(
   else writeRecord(room, record, true, { type, call }, ctx);
 }
 
-function enrollHere(
-  room: EnvoysRoom,
-  call: CallId,
-  newcomer: EnrollmentRequest,
-  type: EnrollmentReply,
-  ctx: EnvoysContext,
-  hasSeat = false,
-): void {
-  const refusal = whyNotNamed(room, newcomer, ctx.world);
+/** `tally` is given once the other owners have been asked for the uses of the token. */
+function enrollHere(room: EnvoysRoom, applicant: Applicant, ctx: EnvoysContext, tally?: Tally): void {
+  const { call, form: type, newcomer, hasSeat = false } = applicant;
+  const refusal = whyNotNamed(room, newcomer, ctx.world, tally);
   if (refusal !== null) return ctx.respond(call, refusedReply(type, refusal));
+  if (tally === undefined && reserveUse(room, applicant, ctx)) return;
   const noPlace = makePlace(room, newcomer.token.message, hasSeat, ctx);
   if (noPlace !== null) return askForSeat({ type: "seat", call, newcomer, form: type, ...noPlace }, ctx);
   const self = required(ctx.world.self, "the owner of a hostname has no key");
@@ -195,7 +193,7 @@ function enrollHere(
   writeRecord(room, record, true, { type, call }, ctx);
   // The log of removals only grows, and the count of an ephemeral token needs no past.
   if (isEphemeral(record)) ctx.note({ what: "ephemeral-enrolled", detail: `${record.hostname} (${record.envoy})` });
-  else logUse(room, newcomer.token, record, ctx.world);
+  else logUse(room, newcomer.token, record, ctx.world, tally);
 }
 
 type SeatSearch = Extract<EnvoysContinuation, { type: "seat" }>;
@@ -209,16 +207,28 @@ function askForSeat(search: SeatSearch, ctx: EnvoysContext): void {
 /** Takes another bolt's answer to the request for a seat. */
 export function onSeatAsked(room: EnvoysRoom, search: SeatSearch, outcome: CallOutcome, ctx: EnvoysContext): void {
   const { call, newcomer, form } = search;
+  const hasSeat = outcome.ok && outcome.reply.type === "accepted";
+  if (hasSeat || isKnown(room, newcomer.envoy)) resumeEnrollment(room, { call, form, newcomer, hasSeat }, ctx);
+  else askForSeat(search, ctx);
+}
+
+/** Goes on after other bolts were asked. The key may be on record by now, or its hostname have another owner. */
+export function resumeEnrollment(room: EnvoysRoom, applicant: Applicant, ctx: EnvoysContext, tally?: Tally): void {
+  const { call, form, newcomer } = applicant;
   const { world } = ctx;
   if (isKnown(room, newcomer.envoy)) answerKnown(room, call, newcomer.envoy, form, ctx);
-  else if (!outcome.ok || outcome.reply.type !== "accepted") askForSeat(search, ctx);
   else if (world.phase === "member" && enrollingBolt(newcomer, world) === world.self)
-    enrollHere(room, call, newcomer, form, ctx, true);
+    enrollHere(room, applicant, ctx, tally);
   else ctx.respond(call, refusedReply(form, refusals.busy));
 }
 
 /** Why this bolt, the owner of the hostname, does not give it to the key. */
-export function whyNotNamed(room: EnvoysRoom, newcomer: EnrollmentRequest, world: World): Refusal | null {
+export function whyNotNamed(
+  room: EnvoysRoom,
+  newcomer: EnrollmentRequest,
+  world: World,
+  tally: Tally = noTally,
+): Refusal | null {
   const { envoy, hostname } = newcomer;
   const { ledger, writing } = room;
   const noWrites = whyNoWrites(world);
@@ -228,7 +238,7 @@ export function whyNotNamed(room: EnvoysRoom, newcomer: EnrollmentRequest, world
   if (isFull(room)) return refusals.tooManyEnvoys;
   const holder = ledger.holderOf(hostname) ?? writing.holderOf(hostname);
   if (holder !== undefined && holder !== envoy) return refusals.identityConflict(hostname);
-  return whyNotFree(room, envoy, hostname, world) ?? judgeEnrollmentToken(room, newcomer, world);
+  return whyNotFree(room, envoy, hostname, world) ?? judgeEnrollmentToken(room, newcomer, tally, world);
 }
 
 /**
@@ -268,9 +278,11 @@ export function judgeIssuer(
 /** Why the token does not let this hostname enroll; null when it does. */
 function judgeEnrollmentToken(
   room: EnvoysRoom,
-  { envoy, hostname, token }: EnrollmentRequest,
+  newcomer: EnrollmentRequest,
+  tally: Tally,
   world: World,
 ): Refusal | null {
+  const { envoy, hostname, token } = newcomer;
   const { issuer, pattern, count, expiresMs } = token.message;
   const wrong = judgeIssuer(token, world);
   if (wrong !== null) return wrong;
@@ -287,8 +299,13 @@ function judgeEnrollmentToken(
   const { walks } = room.pair;
   if (walks.size > 0 && usesAtPartners(room, id, world, (bolt) => walks.has(bolt)) > 0)
     cover("a standby counted the uses of a token at its primary");
-  const spent = inherited + spentUses(room, { id, count }, world);
-  if (spent < count || hasForgottenUse(room, token, envoy, world)) return null;
+  const total = isTotal(token.message) ? totalUses(room, { id, count }, tally.uses, world) : 0;
+  const spent = Math.max(total, inherited + spentUses(room, { id, count }, world));
+  if (count > spent && spent + tally.reserved >= count) {
+    cover("a use of a token was reserved at another owner");
+    return refusals.counting;
+  }
+  if (spent < count || hasForgottenUse(room, newcomer, world)) return null;
   return refusals.enrollmentTokenRefused(`all ${count} of its uses are spent`);
 }
 

@@ -8,7 +8,11 @@
  * that it knows when its primary is declared dead. It tells all members, who accept exactly these for as long as the
  * heir is a member (EN-102).
  */
-import { enrollmentTokenId, type SignedEnrollmentToken } from "../../../fleet-model/statement.ts";
+import {
+  enrollmentTokenId,
+  isTotal as countsInTotal,
+  type SignedEnrollmentToken,
+} from "../../../fleet-model/statement.ts";
 import type { BoltId } from "../../../kernel/id.ts";
 import { cover } from "../../../kernel/coverage.ts";
 import { ofMs } from "../../../kernel/time.ts";
@@ -29,14 +33,14 @@ import type { PeerReply, PeerRequest } from "../../../protocol/peer.ts";
 import type { CallId, World } from "../../context.ts";
 import { isMemberKey, keepersOf } from "../../keepers.ts";
 import { whyNoWrites } from "../../storage.ts";
-import { replaces, spentUses, usesAtPartners } from "../removals/token-uses.ts";
+import { replaces, speakerOf, spentUses, usesAtPartners } from "../removals/token-uses.ts";
 import type { EnvoysContext, EnvoysRoom, TokenNotes } from "../state.ts";
 import { expiredLastOfGroups, firstListed, openTokens, copiedTokens, tokensSetting } from "./token-store.ts";
 import { wholeUpTo } from "../../copy-keeper.ts";
 
 const timeout = ofMs(5_000);
 
-/** A note as stored: by position, so that renaming a field changes nothing. Release 0.4.0 has no last item. */
+/** A note as stored: by position, so that renaming a field changes nothing. Earlier releases lack the last items. */
 type SavedNote = readonly [
   string,
   BoltId,
@@ -48,6 +52,7 @@ type SavedNote = readonly [
   BoltId | null,
   number,
   (readonly string[] | undefined)?,
+  (true | undefined)?,
 ];
 
 const noteForm = tupleForm<SavedNote>([
@@ -61,12 +66,28 @@ const noteForm = tupleForm<SavedNote>([
   nullableForm(textForm()),
   isNumber,
   optionalForm(listForm(isText)),
+  optionalForm((value) => value === true),
 ]);
 
 export function savedTokenNotes(settings: ReadonlyMap<string, string>): TokenNotes {
   const saved = jsonSetting(settings, settingNames.tokensOfOthers, listForm(noteForm)) ?? [];
-  const notes = saved.map(([id, issuer, pattern, count, madeMs, expiresMs, asOfMs, heir, spent, bolts]) => {
-    return [id, { id, issuer, pattern, count, madeMs, expiresMs, asOfMs, heir, spent, bolts }] as const;
+  const notes = saved.map(([id, issuer, pattern, count, madeMs, expiresMs, asOfMs, heir, spent, bolts, isTotal]) => {
+    return [
+      id,
+      {
+        id,
+        issuer,
+        pattern,
+        count,
+        madeMs,
+        expiresMs,
+        asOfMs,
+        heir,
+        spent,
+        bolts: bolts?.length === 0 ? undefined : bolts,
+        isTotal,
+      },
+    ] as const;
   });
   return { byId: new Map(notes), copies: new Map(), toldAt: "" };
 }
@@ -86,11 +107,23 @@ export function ownNotes(room: EnvoysRoom, world: World): TokenNote[] {
 }
 
 function noteOf(
-  { id, pattern, count, madeMs, expiresMs, bolts }: Omit<TokenNote, "issuer" | "asOfMs" | "heir" | "spent">,
+  { id, pattern, count, madeMs, expiresMs, bolts, isTotal }: Omit<TokenNote, "issuer" | "asOfMs" | "heir" | "spent">,
   issuer: BoltId,
   asOfMs: number,
 ): TokenNote {
-  return { id, issuer, pattern, count, madeMs, expiresMs, asOfMs: Math.floor(asOfMs), heir: null, spent: 0, bolts };
+  return {
+    id,
+    issuer,
+    pattern,
+    count,
+    madeMs,
+    expiresMs,
+    asOfMs: Math.floor(asOfMs),
+    heir: null,
+    spent: 0,
+    bolts,
+    isTotal,
+  };
 }
 
 /** The standby by which a token of a dead or former bolt is good; null if it has none. */
@@ -158,7 +191,8 @@ export function noteUsedToken(room: EnvoysRoom, token: SignedEnrollmentToken, ct
   const { issuer } = token.message;
   const id = enrollmentTokenId(token);
   if (room.tokenNotes.byId.has(id) || room.tokens.some((one) => one.id === id)) return;
-  const note = noteOf({ ...token.message, id, madeMs: Math.floor(world.wallMs) }, issuer, world.wallMs);
+  const isTotal = countsInTotal(token.message) || undefined;
+  const note = noteOf({ ...token.message, id, isTotal, madeMs: Math.floor(world.wallMs) }, issuer, world.wallMs);
   // A primary that is away may be stolen, and its standby would inherit what is noted of it.
   const mayBeForged = world.roster.view().standbys.has(issuer) && !world.links.has(issuer);
   if (issuer === world.self) recall(room, [note], ctx);
@@ -229,8 +263,8 @@ function recall(room: EnvoysRoom, notes: readonly TokenNote[], ctx: EnvoysContex
   const lost = notes.filter(({ id, expiresMs }) => !known.has(id) && expiresMs > world.wallMs).slice(0, left);
   if (lost.length === 0) return;
   cover("a bolt got back tokens that it had forgotten");
-  const recalled = lost.map(({ id, pattern, count, madeMs, expiresMs, bolts }) => {
-    return { id, genesis, pattern, count, madeMs, expiresMs, isRevoked: false, bolts };
+  const recalled = lost.map(({ id, pattern, count, madeMs, expiresMs, bolts, isTotal }) => {
+    return { id, genesis, pattern, count, madeMs, expiresMs, isRevoked: false, bolts, isTotal };
   });
   room.tokens = [...room.tokens, ...recalled].sort((a, b) => a.madeMs - b.madeMs);
   if (whyNoWrites(world) === null) ctx.store([tokensSetting(room)], [], null);
@@ -252,7 +286,17 @@ function keep(room: EnvoysRoom, notes: readonly TokenNote[], ctx: EnvoysContext)
     // A note that was taken at a use has a later time than the maker's, and no bolts.
     const madeMs = Math.min(note.madeMs, known?.madeMs ?? Infinity);
     const bolts = known?.bolts ?? note.bolts;
-    byId.set(note.id, { ...(known ?? note), heir, spent, madeMs, bolts, asOfMs: Math.max(known?.asOfMs ?? 0, asOfMs) });
+    // For 0.6.0, which passes a note on without this.
+    const isTotal = known?.isTotal ?? note.isTotal;
+    byId.set(note.id, {
+      ...(known ?? note),
+      heir,
+      spent,
+      madeMs,
+      bolts,
+      isTotal,
+      asOfMs: Math.max(known?.asOfMs ?? 0, asOfMs),
+    });
     if (known?.heir !== heir || known.spent !== spent || known.madeMs !== madeMs || known.bolts !== bolts)
       news.push(note);
   }
@@ -262,8 +306,9 @@ function keep(room: EnvoysRoom, notes: readonly TokenNote[], ctx: EnvoysContext)
   for (const [id, { heir }] of byId) if (byId.size > enrollmentTokenLimits.kept && heir === null) byId.delete(id);
   for (const id of byId.keys()) if (byId.size > enrollmentTokenLimits.kept) byId.delete(id);
   const saved = [...byId.values()].map((note): SavedNote => {
-    const { id, issuer, pattern, count, madeMs, expiresMs, asOfMs, heir, spent, bolts } = note;
+    const { id, issuer, pattern, count, madeMs, expiresMs, asOfMs, heir, spent, bolts, isTotal } = note;
     const saved = [id, issuer, pattern, count, madeMs, expiresMs, asOfMs, heir, spent] as const;
+    if (isTotal) return [...saved, bolts ?? [], isTotal];
     return bolts === undefined ? saved : [...saved, bolts];
   });
   const write = { type: "setting", name: settingNames.tokensOfOthers, value: JSON.stringify(saved) } as const;
@@ -327,10 +372,8 @@ export function listedUses(room: EnvoysRoom, id: string, silent: readonly BoltId
   return spentUses(room, token, world, (bolt) => isAbsent(bolt, silent, world) && speaksFor(room, bolt, world));
 }
 
-/** Only one partner names the uses of an absent bolt: its standby, or if it has none, its first primary. */
 function speaksFor(room: EnvoysRoom, bolt: BoltId, world: World): boolean {
-  const naming = world.roster.view().namings.get(bolt);
-  return replaces(room, bolt, world) || (naming?.standby ?? naming?.primaries[0]) === world.self;
+  return replaces(room, bolt, world) || speakerOf(world.roster.view().namings.get(bolt)) === world.self;
 }
 
 /** The notes of the tokens of silent and former bolts, the newest first, and the copies of which all is known here. */

@@ -5,7 +5,7 @@
  */
 import type { IssuedEnrollmentToken } from "../../../protocol/enrollment-tokens.ts";
 import type { World } from "../../context.ts";
-import { spentUses } from "../removals/token-uses.ts";
+import { knownUses } from "../removals/token-uses.ts";
 import type { EnvoysRoom } from "../state.ts";
 import { isRevoked } from "./enrollment-tokens.ts";
 import { tokensByGroup } from "./group-tokens.ts";
@@ -19,7 +19,7 @@ const occasionMaxMs = 7 * 86_400_000;
 /**
  * The valid tokens for several machines and for more than a week that this bolt has made or inherited. Of those for one
  * pattern it gives only the last to end, which replaces the others. One with {id} may be replaced at any bolt.
- * Uses at other bolts are not known here, so a token that they take too stays.
+ * A token that counts at each bolt stays if others take it too.
  */
 export function lastingTokens(room: EnvoysRoom, world: World): IssuedEnrollmentToken[] {
   const byPattern = new Map<string, IssuedEnrollmentToken>();
@@ -31,7 +31,7 @@ export function lastingTokens(room: EnvoysRoom, world: World): IssuedEnrollmentT
     const pattern = withoutTag(token.pattern);
     if (isForOccasion(token)) continue;
     if (expiresMs <= (byPattern.get(pattern)?.expiresMs ?? 0)) continue;
-    if (isSpentEverywhere(token, spentUses(room, token, world), world)) continue;
+    if (isSpentEverywhere(token, knownUses(room, token, world), world)) continue;
     if (!token.isRevoked && !isRevoked(room, id, world)) byPattern.set(pattern, token);
   }
   if (byPattern.size === 0) return [];

@@ -27,6 +27,7 @@ type SavedEnrollmentToken = {
   readonly isRevoked: boolean;
   /** A list that 0.4.0 or earlier has stored lacks this. */
   readonly bolts?: readonly string[] | undefined;
+  readonly isTotal?: true | undefined;
 };
 
 const tokenForm = recordForm<SavedEnrollmentToken>({
@@ -39,13 +40,14 @@ const tokenForm = recordForm<SavedEnrollmentToken>({
   expiresMs: isNumber,
   isRevoked: isFlag,
   bolts: optionalForm(listForm(isText)),
+  isTotal: optionalForm((value) => value === true),
 });
 
 /** The tokens on disk at a start. */
 export function savedEnrollmentTokens(settings: ReadonlyMap<string, string>): readonly KeptEnrollmentToken[] {
   const saved = jsonSetting(settings, settingNames.tokens, listForm(tokenForm)) ?? [];
-  return saved.map(({ id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is, bolts }) => {
-    return { id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is, bolts };
+  return saved.map(({ id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is, bolts, isTotal }) => {
+    return { id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is, bolts, isTotal };
   });
 }
 
@@ -118,8 +120,19 @@ export function tokensSetting({ tokens }: EnvoysRoom): {
   readonly value: string;
 } {
   const saved = tokens.map(
-    ({ id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is, bolts }): SavedEnrollmentToken => {
-      return { id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is, bolts };
+    ({
+      id,
+      genesis,
+      issuer,
+      pattern,
+      count,
+      madeMs,
+      expiresMs,
+      isRevoked: is,
+      bolts,
+      isTotal,
+    }): SavedEnrollmentToken => {
+      return { id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is, bolts, isTotal };
     },
   );
   return { type: "setting", name: settingNames.tokens, value: JSON.stringify(saved) };

@@ -1,6 +1,6 @@
 /**
- * The count of an enrollment token holds at each bolt (EN-2). So a token is spent only when every bolt that owns some of
- * its hostnames has let that many machines in.
+ * What is left of the count of an enrollment token (EN-2). A token whose count is no total is spent only when every bolt
+ * that owns some of its hostnames has let that many machines in.
  */
 import { memoized } from "../../../kernel/collections.ts";
 import type { BoltId } from "../../../kernel/id.ts";
@@ -12,10 +12,15 @@ import { isSpent, type IssuedEnrollmentToken } from "../../../protocol/enrollmen
 import type { Routing } from "../../../roster/routing.ts";
 import type { World } from "../../context.ts";
 
-type Terms = Pick<IssuedEnrollmentToken, "pattern" | "count">;
+type Terms = Pick<IssuedEnrollmentToken, "pattern" | "count" | "isTotal">;
 
-/** The most machines that the token still lets in at one bolt. A bolt that has not told its uses may have all left. */
-export function usesLeft({ pattern, count }: Terms, uses: ReadonlyMap<BoltId, number>, world: World): number {
+/** The most machines that it still lets in at one bolt, after `total` uses. A bolt that is not in `uses` may have all left. */
+export function usesLeft(
+  { pattern, count, isTotal }: Terms,
+  total: number,
+  uses: ReadonlyMap<BoltId, number>,
+  world: World,
+): number {
   const { standbys, fenced, byId } = world.roster.view();
   const usesFor = (owner: BoltId): number => {
     const standby = byId.get(standbys.get(owner) ?? owner);
@@ -23,14 +28,14 @@ export function usesLeft({ pattern, count }: Terms, uses: ReadonlyMap<BoltId, nu
     const atStandby = standby !== undefined && standby.id !== owner && isInItsPlace ? uses.get(standby.id) : 0;
     return (uses.get(owner) ?? 0) + (atStandby ?? 0);
   };
-  const owners = ownersOf(pattern, world);
-  const total = [...uses.values()].reduce((sum, each) => sum + each, 0);
+  const owners = isTotal ? [] : ownersOf(pattern, world);
   return Math.max(0, count - (owners.length === 0 ? total : Math.min(...owners.map(usesFor))));
 }
 
-/** Whether this bolt can tell by its own uses that no bolt lets a further machine in. */
-export function isSpentEverywhere(token: Terms, usedHere: number, world: World): boolean {
-  if (!isSpent(token, usedHere)) return false;
+/** Whether this bolt can tell by the uses that it knows that no bolt lets a further machine in. */
+export function isSpentEverywhere(token: Terms, used: number, world: World): boolean {
+  if (!isSpent(token, used)) return false;
+  if (token.isTotal) return true;
   const { standbys } = world.roster.view();
   return ownersOf(token.pattern, world).every((bolt) => bolt === world.self || standbys.get(bolt) === world.self);
 }
@@ -39,7 +44,7 @@ export function isSpentEverywhere(token: Terms, usedHere: number, world: World):
  * None where all uses count together: in a pair of standalone servers, for a group, and for a single hostname, which its
  * machine keeps whichever bolt owns it later.
  */
-function ownersOf(pattern: string, { config, roster }: World): readonly BoltId[] {
+export function ownersOf(pattern: string, { config, roster }: World): readonly BoltId[] {
   if (config.mode === "standalone" || isEphemeralPattern(pattern) || isHostname(pattern)) return [];
   const routing = roster.routing();
   const known = ownersByPattern(routing);

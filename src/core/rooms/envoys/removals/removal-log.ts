@@ -166,6 +166,13 @@ export class RemovalLog {
     return this.#about(token, bolt).flatMap(({ entry }) => (entry.type === "use" ? [entry] : []));
   }
 
+  /** The uses of a token that any bolt has logged. */
+  allUsesOf(token: string): readonly (TokenUse & { readonly writer: BoltId })[] {
+    return this.#about(token, null).flatMap(({ entry, writer }) =>
+      entry.type === "use" ? [{ ...entry, writer }] : [],
+    );
+  }
+
   /** The digest of all pages. */
   digest(): string {
     this.#digest ??= sha256Hex(

@@ -1,15 +1,17 @@
 /**
- * Counts the uses of an enrollment token at this bolt (EN-2). The records of envoys name their tokens, but a restore
- * loses records, so uses are also written into the removal log, which peers give back. Of a token for many machines
- * only the last use is logged.
+ * Counts the uses of an enrollment token, at this bolt and in total (EN-2). The records of envoys name their tokens,
+ * but a restore loses records and a bolt may be away, so uses are also written into the removal log, which all bolts
+ * keep. Of a token for many machines only the last use is logged.
  */
-import { enrollmentTokenId, type SignedEnrollmentToken } from "../../../fleet-model/statement.ts";
+import { enrollmentTokenId, isTotal, type SignedEnrollmentToken } from "../../../fleet-model/statement.ts";
 import { placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import type { TokenUse } from "../../../fleet-model/removal-page.ts";
-import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
+import type { BoltId } from "../../../kernel/id.ts";
+import type { EnrollmentRequest } from "../../../protocol/peer.ts";
+import type { NameStandby } from "../../../roster/row.ts";
 import { hasDeparted } from "../../../roster/view.ts";
 import type { World } from "../../context.ts";
-import type { EnvoysRoom } from "../state.ts";
+import type { EnvoysRoom, Tally } from "../state.ts";
 import { append } from "./log-writer.ts";
 import type { KnownRemoval } from "./removal-log.ts";
 
@@ -18,7 +20,49 @@ type Enrollment = Pick<TokenUse, "envoy" | "fence">;
 type Ending = Pick<KnownRemoval, "kind" | "last"> & Partial<Pick<KnownRemoval, "undoneBy">>;
 
 /** Every use of a token is logged if it has at most this many. */
-const loggedUsesMax = 100;
+export const loggedUsesMax = 100;
+
+export const noTally: Tally = { uses: new Map(), reserved: 0 };
+
+/**
+ * The uses of a token at all bolts: the machines in the log, and those that this bolt, its copies and the bolts in
+ * `told` have beyond what they have logged. A machine that has had to enroll at two bolts counts once.
+ */
+export function totalUses(room: EnvoysRoom, token: Token, told: ReadonlyMap<BoltId, number>, world: World): number {
+  const { self, links, roster } = world;
+  const { members, namings } = roster.view();
+  const counts = new Map(told);
+  if (self !== null) counts.set(self, usesHere(room, token, world));
+  for (const primary of room.pair.walks.keys())
+    if (!counts.has(primary)) counts.set(primary, usesAtPrimary(room, token.id, primary));
+  const logged = room.ledger.log.allUsesOf(token.id).filter((use) => !isGivenBack(room, use));
+  // What a bolt tells includes the uses of its absent partner.
+  const countedBy = (writer: BoltId): BoltId => {
+    const partner = counts.has(writer) ? undefined : speakerOf(namings.get(writer));
+    return partner === undefined || partner === self ? writer : partner;
+  };
+  let total = machinesIn(logged);
+  for (const [bolt, uses] of counts)
+    total += Math.max(0, uses - machinesIn(logged.filter(({ writer }) => countedBy(writer) === bolt)));
+  if (token.count <= loggedUsesMax || logged.length === 0) return total;
+  // Its last use is logged, and only all bolts together can tell that `envoys replace` has given one back since.
+  const counters = [...members.map(({ id }) => id), ...logged.map(({ writer }) => writer)];
+  return counters.every((bolt) => bolt === self || links.has(bolt)) ? total : Math.max(total, token.count);
+}
+
+/** Only one partner names the uses of an absent bolt: its standby, or if it has none, its first primary. */
+export function speakerOf(naming: NameStandby | undefined): BoltId | undefined {
+  return naming?.standby ?? naming?.primaries[0];
+}
+
+/** The uses that count against a token, as far as this bolt knows without asking another. */
+export function knownUses(
+  room: EnvoysRoom,
+  token: Token & { readonly isTotal?: true | undefined },
+  world: World,
+): number {
+  return token.isTotal ? totalUses(room, token, noTally.uses, world) : spentUses(room, token, world);
+}
 
 /** The uses of a token at this bolt and at its partners. Without a choice of partners, all of them count. */
 export function spentUses(
@@ -72,13 +116,22 @@ function usesHere(room: EnvoysRoom, { id, count }: Token, world: World): number 
 }
 
 /**
- * Whether this key has a use of the token that a restore or a failover has left without a record here. Its agent may
- * never have got the answer, so that use is still its own, unless it was removed since.
+ * Whether this key has a use of the token that a restore, a failover or the loss of a bolt has left without a record
+ * here. Its agent may never have got the answer, so that use is still its own, unless it was removed since.
  */
-export function hasForgottenUse(room: EnvoysRoom, token: SignedEnrollmentToken, envoy: EnvoyId, world: World): boolean {
-  if (world.self === null || token.message.count > loggedUsesMax) return false;
-  const bolts = room.ledger.get(envoy) === undefined ? [world.self, ...partnersOf(room, world)] : [world.self];
-  const logged = bolts.flatMap((bolt) => room.ledger.log.usesOf(enrollmentTokenId(token), bolt));
+export function hasForgottenUse(
+  room: EnvoysRoom,
+  { token, envoy, isRename }: EnrollmentRequest,
+  world: World,
+): boolean {
+  if (token.message.count > loggedUsesMax) return false;
+  const isAway = (bolt: BoltId): boolean => isTotal(token.message) && isRename !== true && !world.links.has(bolt);
+  const partners = partnersOf(room, world);
+  const logged = room.ledger.log.allUsesOf(enrollmentTokenId(token)).filter(({ writer }) => {
+    return (
+      writer === world.self || (room.ledger.get(envoy) === undefined && (partners.includes(writer) || isAway(writer)))
+    );
+  });
   return logged.some((use) => use.envoy === envoy && isForgotten(room, use) && removalsAfter(room, use).length === 0);
 }
 
@@ -146,9 +199,17 @@ function countsUse(record: EnvoyRecord | undefined, token: string): boolean {
 }
 
 /** Logs the use of a token by a record that has just been given to `writeRecord`. */
-export function logUse(room: EnvoysRoom, token: SignedEnrollmentToken, record: EnvoyRecord, world: World): void {
+export function logUse(
+  room: EnvoysRoom,
+  token: SignedEnrollmentToken,
+  record: EnvoyRecord,
+  world: World,
+  tally: Tally = noTally,
+): void {
   const { count } = token.message;
   const id = enrollmentTokenId(token);
-  if (count > loggedUsesMax && usesHere(room, { id, count }, world) < count) return;
+  const spent = (): number =>
+    isTotal(token.message) ? totalUses(room, { id, count }, tally.uses, world) : usesHere(room, { id, count }, world);
+  if (count > loggedUsesMax && spent() < count) return;
   append(room, { type: "use", token: id, envoy: record.envoy, fence: placementOf(record).fence });
 }

@@ -4,7 +4,7 @@ import { servingBolts } from "../../../../../sim/invariants/placements.ts";
 import type { Verdict } from "../../../../../sim/play/play.ts";
 import type { SimEnvoy } from "../../../../../sim/world/envoy.ts";
 import { required } from "../../../../../src/core/kernel/assert.ts";
-import { askSim, advance, startWith } from "../../../../support/sim-fleet.ts";
+import { askSim, advance, enrollAnew, startWith } from "../../../../support/sim-fleet.ts";
 import { playLines } from "../../../../support/play-lines.ts";
 
 const three = [
@@ -31,7 +31,7 @@ function letInAgain(): { readonly verdict: Verdict; readonly envoy: SimEnvoy } {
     "settle: 20s",
   ]);
   const envoy = required(verdict.run.world.envoys[0], "it");
-  startWith(envoy);
+  enrollAnew(verdict, envoy, "b3");
   advance(verdict, 30);
   expect(serversOf(verdict, envoy)).toEqual(["b3"]);
   return { verdict, envoy };
@@ -135,7 +135,7 @@ test("PL-19 who was let in again while all who remember its removal were away st
     "settle: 5s",
   ]);
   const envoy = required(verdict.run.world.envoys[0], "it");
-  startWith(envoy);
+  enrollAnew(verdict, envoy, "b3");
   advance(verdict, 60);
   expect(serversOf(verdict, envoy)).toEqual(["b3"]);
   for (const name of ["b1", "b2"]) verdict.run.bolt(name).start();

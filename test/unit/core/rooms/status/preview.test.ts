@@ -142,7 +142,7 @@ test("GR-7 a bolt that goes for good names the machines whose runs it has, until
   expect(costs(played(ran, "count: 2, each: {b1: {peers: {standby: b2}}}"), "b1", "hand-on")).toEqual({});
 });
 
-/** What the leave of b1 says of a token for two machines at each bolt, after these machines have used it. */
+/** What the leave of b1 says of a token for two machines, after these machines have used it. */
 function renewals(hostnames: string, ...machines: string[]): string[] {
   const verdict = played(
     [
@@ -162,10 +162,10 @@ function renewals(hostnames: string, ...machines: string[]): string[] {
   return warnings.flatMap(({ next }) => /token renew \w+(.*)`/u.exec(next)?.[1] ?? []);
 }
 
-test("EN-2 a token is judged and renewed by its uses at each bolt that owns some of its hostnames", () => {
-  expect(renewals("*.example.com", "a.b1", "b")).toEqual([" --count 1"]);
-  expect(renewals("*.example.com", "a.b1", "b.b1")).toEqual([""]);
-  expect(renewals("*.example.com", "a.b1", "b.b1", "c", "d")).toEqual([]);
+test("EN-2 a token is judged and renewed by its uses at all bolts", () => {
+  expect(renewals("*.example.com")).toEqual([""]);
+  expect(renewals("*.example.com", "b")).toEqual([" --count 1"]);
+  expect(renewals("*.example.com", "a.b1", "b")).toEqual([]);
   expect(renewals("*.b1.example.com", "a.b1")).toEqual([" --count 1"]);
   expect(renewals("*.b1.example.com", "a.b1", "b.b1")).toEqual([]);
 });

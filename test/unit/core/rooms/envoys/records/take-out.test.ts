@@ -1,7 +1,8 @@
 /** Envoys that an operator takes out of the fleet, between simulated bolts and agents. */
 import { expect, test } from "vitest";
 import type { Verdict } from "../../../../../../sim/play/play.ts";
-import { askSim, listOf, local, ownersOf, advance } from "../../../../../support/sim-fleet.ts";
+import { askSim, enrollAnew, listOf, local, ownersOf, advance } from "../../../../../support/sim-fleet.ts";
+import { required } from "../../../../../../src/core/kernel/assert.ts";
 import { playLines } from "../../../../../support/play-lines.ts";
 
 const name = "web1.b1.example.com";
@@ -135,13 +136,11 @@ test("a push does not know who was taken out of a dead bolt", () => {
 test("who was taken out of a dead bolt and is in again counts, also when its new bolt dies", () => {
   const pin = "  - {at: 125s, do: pin, on: b4, hostname: web1.b3.example.com, to: b1}";
   const verdict = playLines([...outOfDead, pin, "settle: 20s"]);
-  const { world } = verdict.run;
-  const [envoy] = world.envoys;
-  envoy?.restore({ saved: null, work: null, unfinished: 0, interval: null, spreadMs: null });
-  envoy?.start();
+  const envoy = required(verdict.run.world.envoys[0], "it");
+  enrollAnew(verdict, envoy, "b1");
   advance(verdict, 60);
   expect(ownersOf(verdict)).toEqual(["b1"]);
-  envoy?.crash();
+  envoy.crash();
   verdict.run.bolt("b1").crash(false);
   advance(verdict, 60);
   askSim(verdict, "b4", { type: "takeover", bolt: verdict.run.bolt("b1").id, dryRun: false });
