@@ -100,7 +100,7 @@ export class Knowledge {
     // Its clock may be a tenth fast.
     const isWithinWait = 1.1 * (Math.min(loop.nowUs, this.#storedUs(server, news)) - start.atUs) < start.waitUs;
     const [before = [], now = []] = [start.rows, server.disk.saved().rows].map((rows) =>
-      livingPeers(MemberList.of(rows.map(({ message }) => message)), server),
+      livingPeers(MemberList.of(rows), server),
     );
     const isAtAllPeers = processes.every((one) => {
       const isPeer = one !== server && !isOutside(one) && one.outline()?.phase !== "unadmitted";

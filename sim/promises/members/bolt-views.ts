@@ -42,7 +42,7 @@ export class BoltViews {
     if (!this.#lists.has(key)) {
       const { rows } = server.disk.saved();
       if (rows.length !== status.rows) return null;
-      this.#lists.set(key, MemberList.of(rows.map(({ message }) => message)));
+      this.#lists.set(key, MemberList.of(rows));
     }
     const list = this.#lists.get(key) ?? null;
     if (list === null) return null;

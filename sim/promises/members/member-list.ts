@@ -3,7 +3,7 @@
  * docs/contributing/rules/VIEW.md: who is a member, which rows count, who is fenced, and which key is the recovery key.
  */
 import type { BoltId, RowId } from "../../../src/core/kernel/id.ts";
-import type { Body, Row } from "../../../src/core/roster/row.ts";
+import type { Body, Row, SignedRow } from "../../../src/core/roster/row.ts";
 
 export type RowOf<Kind extends Body["kind"]> = Row & { readonly body: Extract<Body, { kind: Kind }> };
 
@@ -47,8 +47,8 @@ export class MemberList {
   readonly #counting = new Set<RowId>();
 
   /** Null while the rows have no GENESIS, or several rows compete to replace one recovery key. */
-  static of(rows: readonly Row[]): MemberList | null {
-    const ordered = rows.toSorted((a, b) => a.rank - b.rank || (a.id < b.id ? -1 : 1));
+  static of(rows: readonly SignedRow[]): MemberList | null {
+    const ordered = rows.map(({ message }) => message).sort((a, b) => a.rank - b.rank || (a.id < b.id ? -1 : 1));
     const genesis = ordered[0]?.body;
     if (genesis?.kind !== "genesis") return null;
     for (let list = new MemberList(ordered, new Map([[genesis.recoveryKey, null]])); ;) {

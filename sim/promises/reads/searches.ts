@@ -64,7 +64,7 @@ export function searchJudge(scene: Scene): Judge {
       const other = processes[turn % processes.length];
       if (other === undefined) return;
       // A successor is listed under the name of the bolt that has left, also after it has left in its turn.
-      const list = MemberList.of(server.disk.saved().rows.map(({ message }) => message));
+      const list = MemberList.of(server.disk.saved().rows);
       const name = list?.seats.get(other.id)?.name ?? other.config.name;
       judge({ bolt: other.id, name }, { about: other.id });
     },
