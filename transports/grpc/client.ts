@@ -5,7 +5,7 @@
 import { connect as connectHttp2, type ClientHttp2Session } from "node:http2";
 import type { Socket } from "node:net";
 import { connect as connectTls, createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
-import { handshakeHangs } from "../../src/adapters/os/connection-error.ts";
+import { hangs } from "../../src/core/driver/redial.ts";
 import { TransferTimer } from "../../src/adapters/os/transfer-timer.ts";
 import { msAtLeastRate } from "../../src/core/kernel/transfer.ts";
 import { ClientCall, type CallOptions } from "./client-call.ts";
@@ -85,7 +85,7 @@ export class GrpcClient {
         reject(error);
       };
       const lost = (): void => fail(closed);
-      const timer = setTimeout(() => fail(new Error(handshakeHangs)), handshakeMs);
+      const timer = setTimeout(() => fail(new Error(hangs.tls)), handshakeMs);
       socket.on("error", fail).once("close", lost);
       if (options.cancel?.aborted === true) return lost();
       options.cancel?.addEventListener("abort", lost, { once: true });

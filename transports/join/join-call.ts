@@ -18,7 +18,8 @@ import { toMs, type Micros } from "../../src/core/kernel/time.ts";
 import { clampTimeout } from "../../src/core/kernel/transfer.ts";
 import type { JoinAddress } from "../../src/core/rooms/context.ts";
 import { frameBytesMax } from "../../src/core/wire/frame.ts";
-import { connectionErrorText, handshakeHangs } from "../../src/adapters/os/connection-error.ts";
+import { connectionErrorText } from "../../src/adapters/os/connection-error.ts";
+import { hangs } from "../../src/core/driver/redial.ts";
 import { TransferTimer } from "../../src/adapters/os/transfer-timer.ts";
 import { anyAddress, dial, joinAddress, openTcp, type DialFailed } from "../../src/adapters/os/dialer.ts";
 import { hostOf, portOf } from "../../src/adapters/os/proxy-settings.ts";
@@ -56,7 +57,7 @@ export async function callJoinPort(call: JoinCall): Promise<CarrierOutcome> {
 function failureOf({ cause, isWrongIdentity }: DialFailed): CarrierOutcome {
   if (isWrongIdentity) return notSent("wrong-identity");
   if (systemCode(cause) === "ETIMEDOUT") return notSent("late");
-  return { ...notSent(cause.message === handshakeHangs ? "late" : "unreachable"), cause: connectionErrorText(cause) };
+  return { ...notSent(cause.message === hangs.tls ? "late" : "unreachable"), cause: connectionErrorText(cause) };
 }
 
 function notSent(why: "late" | "unreachable" | "wrong-identity"): Extract<CarrierOutcome, { ok: false }> {

@@ -13,10 +13,6 @@ const texts: ReadonlyMap<string, string> = new Map([
   ["ERR_SSL_WRONG_VERSION_NUMBER", "this port does not speak TLS"],
 ]);
 
-/** For a connection that was taken, and on which nothing more happened. */
-export const handshakeHangs =
-  "it takes the connection, then TLS hangs, as when large packets are lost: look at the MTU";
-
 /** A few words without a full stop. */
 export function connectionErrorText(error: unknown): string {
   return texts.get(systemCode(error) ?? "") ?? (error instanceof Error ? error.message.replace(/\.$/u, "") : "failed");

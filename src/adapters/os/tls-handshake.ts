@@ -1,7 +1,7 @@
 /** Begins TLS on a connection to a server that is known by its key, and for which no authority vouches. */
 import { isIP, type Socket } from "node:net";
 import { connect, type ConnectionOptions, type TLSSocket } from "node:tls";
-import { handshakeHangs } from "./connection-error.ts";
+import { hangs } from "../../core/driver/redial.ts";
 import { WrongIdentity } from "./dialer.ts";
 
 interface Handshake {
@@ -26,7 +26,7 @@ export function secured(line: Socket, { host, timeoutMs, tls, faultOf }: Handsha
       reject(error);
       socket.destroy();
     };
-    const timer = setTimeout(() => fail(new Error(handshakeHangs)), timeoutMs);
+    const timer = setTimeout(() => fail(new Error(hangs.tls)), timeoutMs);
     socket.on("error", fail).once("close", () => fail(new Error("connection closed")));
     socket.once("secureConnect", () => {
       clearTimeout(timer);

@@ -16,7 +16,7 @@ export const redialTimes: RedialTimes = { firstWait: 200, longestWait: 15_000 };
 
 /** The reasons for ending a connection that was accepted and then hung, as when large packets are lost on the way. */
 export const hangs = {
-  tls: "the TLS handshake took too long",
+  tls: "it takes the connection, then TLS hangs, as when large packets are lost: look at the MTU",
   hello: "the hello took too long",
   stream: "no answer to keepalive",
 } as const;
