@@ -74,7 +74,7 @@ export type PeerEvent =
   | { readonly type: "request"; readonly peer: BoltId; readonly frame: string; readonly timeoutMs: number }
   | { readonly type: "shown"; readonly peer: BoltId; readonly row: RowId; readonly grounds?: readonly RowId[] }
   | { readonly type: "foreign"; readonly tag: string }
-  | { readonly type: "trouble"; readonly why: string };
+  | { readonly type: "trouble"; readonly why: string; readonly isTooOld?: true };
 
 /** Makes the reply to a request; null for none. */
 export type Responder = (frame: Uint8Array) => Uint8Array | null;
@@ -131,7 +131,7 @@ export class PeerEnd {
           events.add({ type: "shown", peer, row: row.message.id, ...(ids && { grounds: ids }) });
         },
         onForeign: (tag) => events.add({ type: "foreign", tag }),
-        onTrouble: (_peer, why) => events.add({ type: "trouble", why }),
+        onTrouble: (_peer, why, isTooOld) => events.add({ type: "trouble", why, ...(isTooOld && { isTooOld }) }),
       },
     });
     // Peers ask the service for agents for the proof of a key.

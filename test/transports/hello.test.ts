@@ -136,6 +136,21 @@ test("RL-4 a bolt before 0.5.0, whose proof offers no bulk connection, is refuse
   expect(east.peers.stats().open).toBe(0);
 });
 
+test("RL-4 a dialled bolt whose proof has no bulk ticket is reported as too old", async () => {
+  const east = await PeerEnd.open();
+  const old = newSigner();
+  const tls = await newTls();
+  const answer = async (raw: RawPeer): Promise<void> => {
+    const { value: dialler } = await raw.wait("hello");
+    const acceptor = makeHello(old.id, genesis, spannerId, drawProcess());
+    raw.send({ case: "hello", value: acceptor });
+    raw.prove(signHello({ dialler, acceptor, tlsPin: tls.pin }, "acceptor", old), false);
+  };
+  const { port } = await listenRaw(tls, (raw) => void answer(raw).catch(() => undefined));
+  east.keep([unknownTls({ ...east.address(), bolt: old.id, grpc: [`127.0.0.1:${port}`] })]);
+  expect(await east.events.first((one) => one.type === "trouble", "trouble")).toMatchObject({ isTooOld: true });
+});
+
 test("TR-2 a server with a foreign certificate gets no hello", async () => {
   const east = await PeerEnd.open({ times: { connect: 300 } });
   const west = await PeerEnd.open();

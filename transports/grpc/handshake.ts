@@ -61,6 +61,8 @@ export type HandshakeResult =
       readonly shown: Departure | null;
       /** The genesis tag of the other side, when it belongs to another spanner of the same name. */
       readonly foreign: string | null;
+      /** Set if this bolt refuses the other for its release. The code alone may also be a later release's refusal. */
+      readonly isTooOld?: true;
     };
 
 const ticketBytes = 32;
@@ -200,7 +202,7 @@ function answerProof(
 
 /** All releases up to 0.6.0 send the same hello. Those before 0.5.0 are told by their proof, which offers no bulk connection. */
 function refuseTooOld(pipe: Pipe): HandshakeResult {
-  return refuse(pipe, boltTooOld.code, `${boltTooOld.message} Next: ${boltTooOld.next}`);
+  return { ...refuse(pipe, boltTooOld.code, `${boltTooOld.message} Next: ${boltTooOld.next}`), isTooOld: true };
 }
 
 /** Refuses a key that left or was removed, with the row. */

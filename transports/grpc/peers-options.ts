@@ -36,8 +36,8 @@ export interface PeersEvents extends Pick<StreamEvents, "onMessage" | "onRequest
   onShown(peer: BoltId, departure: Departure): void;
   /** A bolt of another spanner of the same name was met at `remote`. `tag` is the tag of its genesis. */
   onForeign(tag: string, remote: string): void;
-  /** Called for each failed attempt to connect, from the third in a row on. */
-  onTrouble(peer: BoltId, why: string): void;
+  /** Called for each failed attempt to connect, from the third in a row on. `isTooOld`: this bolt has refused it. */
+  onTrouble(peer: BoltId, why: string, isTooOld: boolean): void;
 }
 
 /** All in ms. */

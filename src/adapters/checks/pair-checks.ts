@@ -4,7 +4,6 @@
  * peer status`. A server may have one standby, and stand by for several primaries.
  */
 import { boltTooOld } from "../../core/kernel/oldest-peer.ts";
-import { isTooOldToLink } from "./release-checks.ts";
 import { wallText } from "../../core/kernel/time.ts";
 import { shortId } from "../wording/amount-text.ts";
 import { failedBy, ok, reloadCommand, type Finding } from "../status/finding.ts";
@@ -90,7 +89,8 @@ function linkFinding(
     ? takeOverAdvice(other, inputs)
     : `If that server is lost, run vigocli peer remove ${name}${hasElder ? "" : " --recovery-key-file FILE"}`;
   const says = `its link is down${why === undefined ? "" : ` (${why})`}`;
-  const next = seen && isTooOldToLink(seen, inputs) ? boltTooOld.next : `start vigosrv on ${name}. ${otherwise}`;
+  const next =
+    seen && inputs.troubles?.get(seen.id)?.isTooOld ? boltTooOld.next : `start vigosrv on ${name}. ${otherwise}`;
   const found = warning(check, `The ${check} cannot be reached`, says, next);
   return { ...found, result: "failed" };
 }

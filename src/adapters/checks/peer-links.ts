@@ -59,9 +59,13 @@ export class PeerLinks {
   }
 
   /** Called when several attempts in a row to connect have failed. */
-  onTrouble(peer: string, why: string, nowMs: number): void {
+  onTrouble(peer: string, why: string, nowMs: number, isTooOld = false): void {
     const link = this.#linkOf(peer, nowMs);
-    link.trouble = { why, isStalling: Object.values(hangs).some((text) => why.includes(text)) };
+    link.trouble = {
+      why,
+      ...(isTooOld && { isTooOld }),
+      isStalling: Object.values(hangs).some((text) => why.includes(text)),
+    };
     link.stalls = 0;
   }
 

@@ -3,24 +3,15 @@ import { boltTooOld, lastRelease, oldestLinked } from "../../core/kernel/oldest-
 import { codedLine } from "../../core/kernel/refusal.ts";
 import { isOlderVersion } from "../../core/kernel/software-version.ts";
 import type { Finding } from "../status/finding.ts";
-import type { BoltJson, StatusJson } from "../status/status-json.ts";
+import type { StatusJson } from "../status/status-json.ts";
+import type { SpannerInputs } from "./spanner-checks.ts";
 
-/** Why links do not come up, by the key of the peer. */
-interface Troubles {
-  readonly troubles?: ReadonlyMap<string, { readonly why: string }>;
-}
-
-/** Whether this bolt has refused that one a link. The version in its profile may be from before an upgrade. */
-export function isTooOldToLink({ id }: BoltJson, { troubles }: Troubles): boolean {
-  return troubles?.get(id)?.why.includes(boltTooOld.message) === true;
-}
-
-export function releaseFindings({ bolts, self }: StatusJson, inputs: Troubles): Finding[] {
+export function releaseFindings({ bolts, self }: StatusJson, { troubles }: Pick<SpannerInputs, "troubles">): Finding[] {
   return bolts.flatMap((bolt): Finding[] => {
     const { id, name, version, marks } = bolt;
     const about = { check: `release of ${name}`, bolt: id } as const;
     const release = version?.split("+")[0];
-    const isRefused = isTooOldToLink(bolt, inputs);
+    const isRefused = troubles?.get(id)?.isTooOld === true;
     if (id === self || (marks.includes("fenced") && !isRefused)) return [];
     const wasTooOld = isBefore(version, oldestLinked);
     if (isRefused || (wasTooOld && bolt.linkUp === false)) {

@@ -95,7 +95,7 @@ export async function openNet({ ctx, self, verifier, log, connectionsMax }: NetO
           packet<Frame>({ type: "notification", message: { type: "row", ...departure }, heldMs: 0 }, encodeFrame),
         ),
       onForeign: (tag, remote) => driver?.onForeign(tag, hostIn(remote)),
-      onTrouble: (peer, why) => links.onTrouble(peer, why, performance.now()),
+      onTrouble: (peer, why, isTooOld) => links.onTrouble(peer, why, performance.now(), isTooOld),
     },
   });
   // An open socket would keep a refused server running.

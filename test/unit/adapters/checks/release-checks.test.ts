@@ -2,13 +2,12 @@
 import { expect, test } from "vitest";
 import { runChecks } from "../../../../src/adapters/checks/checks.ts";
 import { problemsOf } from "../../../../src/adapters/status/finding.ts";
-import { boltTooOld } from "../../../../src/core/kernel/oldest-peer.ts";
 import { boltReport, statusReport, west } from "../../../support/cli-world.ts";
 
 type Seen = Parameters<typeof boltReport>[0];
 
-function problems(seen: Seen, why?: string) {
-  const troubles = new Map(why === undefined ? [] : [[west, { why, isStalling: false }]]);
+function problems(seen: Seen, why?: string, more: { isTooOld?: true } = {}) {
+  const troubles = new Map(why === undefined ? [] : [[west, { why, isStalling: false, ...more }]]);
   const findings = runChecks(statusReport({ bolts: [boltReport(seen)] }), { troubles });
   return problemsOf(findings).filter(({ bolt }) => bolt === west);
 }
@@ -24,7 +23,7 @@ const refused = {
 test.each(["0.4.0+20270102200338.g4b9f9052", null])(
   "RL-4 a refused bolt of %s is named with the way out, and not as a fault of the network",
   (version) => {
-    expect(problems({ ...down, version }, `BOLT_TOO_OLD: ${boltTooOld.message}`)).toMatchObject([refused]);
+    expect(problems({ ...down, version }, "refused", { isTooOld: true })).toMatchObject([refused]);
   },
 );
 
@@ -36,7 +35,7 @@ test("RL-4 an old version in a profile hides no other cause, since that bolt may
 test("RL-4 a bolt that was declared dead is called too old only when it is back and refused", () => {
   const fenced: Seen = { linkUp: false, marks: ["link down", "fenced"], version: "0.4.0" };
   expect(problems(fenced).map(({ check }) => check)).not.toContain(refused.check);
-  expect(problems(fenced, boltTooOld.message)).toContainEqual(expect.objectContaining(refused));
+  expect(problems(fenced, "refused", { isTooOld: true })).toContainEqual(expect.objectContaining(refused));
 });
 
 test("RL-4 a later release that refuses this one is not called too old", () => {
