@@ -4,7 +4,7 @@
  */
 import { spanText } from "./verdict-text.ts";
 import { oracleText, type Violation } from "../invariants/violation.ts";
-import { labelWidth, rowFinder, stepRows } from "./history.ts";
+import { labelWidth, rowFinder, secondsText, stepRows } from "./history.ts";
 import { markup, type Markup } from "./markup.ts";
 import type { RunTimeline } from "./timeline.ts";
 import { TimeAxis } from "./time-axis.ts";
@@ -131,7 +131,7 @@ function violationLines(timeline: RunTimeline, { x, bottom }: Frame): Markup[] {
 
 /** A moment such as `29.998 s`. The diagram needs milliseconds; only from ten minutes on is the text coarser. */
 export function preciseText(us: number): string {
-  return us < 600_000_000 ? `${(us / 1_000_000).toFixed(3)} s` : spanText(us / 1_000);
+  return us < 600_000_000 ? secondsText(us) : spanText(us / 1_000);
 }
 
 function shortened(name: string): string {

@@ -1,22 +1,16 @@
 /** The parts of a journal's entry in words, for terminal and pages. */
+import { spanText } from "../../core/policy/plan-review.ts";
 import type { EnvoyMatch } from "../../core/protocol/journal-search.ts";
 import { shortId } from "./amount-text.ts";
 
 /** The fields of orders that are durations. An entry has them in seconds. */
 export const spanFields: ReadonlySet<string> = new Set(["ttl", "grace", "for"]);
 
-const spanUnits = [
-  [86_400, "d"],
-  [3_600, "h"],
-  [60, "m"],
-] as const;
-
 /** The input of an order with each duration in its largest whole unit: `90d` for `7776000s`. */
 export function readableInput(input: Readonly<Record<string, string>>): (readonly [name: string, text: string])[] {
   return Object.entries(input).map(([name, text]) => {
     const seconds = spanFields.has(name) && /^\d+s$/u.test(text) ? Number.parseInt(text) : 0;
-    const unit = spanUnits.find(([size]) => seconds > 0 && seconds % size === 0);
-    return [name, unit === undefined ? text : `${seconds / unit[0]}${unit[1]}`];
+    return [name, seconds > 0 ? spanText(seconds * 1_000) : text];
   });
 }
 
