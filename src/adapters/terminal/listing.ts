@@ -35,8 +35,6 @@ export interface Listing<Row> {
   readonly isSorted?: boolean;
   /** The rows have passed --filter already. */
   readonly isFiltered?: boolean;
-  /** The server has left rows out and gives no way to the rest, so --filter cannot search them. */
-  readonly isCut?: boolean;
   /** Decides whether a watched listing has changed; by default the JSON value without its ages. */
   readonly changeKey?: string;
   /** Lines above the table: [label, text]. */

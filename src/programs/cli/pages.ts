@@ -3,6 +3,7 @@ import { Refused } from "../../adapters/os/refused.ts";
 import { rowFilter, type Column } from "../../adapters/terminal/listing.ts";
 import type { SourceJson } from "../../adapters/status/envoy-json.ts";
 import { required } from "../../core/kernel/assert.ts";
+import { pagesFrom } from "../admin-api/paging.ts";
 import type { Session } from "./session.ts";
 
 export interface PagedList<Page, Row> {
@@ -29,9 +30,6 @@ export interface Pages<Page, Row> extends Sourced {
   readonly rows: readonly Row[];
 }
 
-/** A faulty bolt could go on for ever. */
-const rowsMax = 2_000_000;
-
 /**
  * `limit` may be `Infinity`. The result's `next` is the cursor after its rows, and its `bolts` have the worst source
  * that any page had. Throws `Refused` for an unknown field in --filter, and for a list that does not end.
@@ -41,15 +39,11 @@ export async function readPages<Page extends Sourced, Row>(
   cursor: string | null,
   limit: number,
 ): Promise<Pages<Page, Row>> {
-  const cursors = new Set<string | null>();
   const rows: Row[] = [];
   const pages: Page[] = [];
   let sources: Sourced = { next: cursor, complete: true, bolts: [] };
-  do {
-    if (cursors.has(sources.next) || rows.length > rowsMax)
-      throw new Refused({ code: "ANSWER_INVALID", message: "The server's list does not end." });
-    cursors.add(sources.next);
-    const { page, matches } = await readPage(list, sources.next, limit - rows.length);
+  const ask = (after: string | null) => readPage(list, after, limit - rows.length);
+  for await (const { page, matches } of pagesFrom(cursor, ask, (read) => read.matches.length)) {
     if (pages.length === 0 || matches.length > 0 || !page.complete) pages.push(page);
     rows.push(...matches);
     sources = {
@@ -57,17 +51,18 @@ export async function readPages<Page extends Sourced, Row>(
       complete: sources.complete && page.complete,
       bolts: worstSources([...sources.bolts, ...page.bolts]),
     };
-  } while (sources.next !== null && rows.length < limit);
+    if (rows.length >= limit) break;
+  }
   return { ...sources, rows, pages: [required(pages[0], "no page was read"), ...pages.slice(1)] };
 }
 
 /** One page with up to `wanted` matches. A cursor marks the end of a page, so one with too many is read again, shorter. */
-async function readPage<Page, Row>(
+async function readPage<Page extends Sourced, Row>(
   list: PagedList<Page, Row>,
   cursor: string | null,
   wanted: number,
   size: number = list.filter.length > 0 ? list.pageMax : Math.min(list.pageMax, wanted),
-): Promise<{ readonly page: Page; readonly matches: readonly Row[] }> {
+): Promise<{ readonly page: Page; readonly matches: readonly Row[]; readonly next: string | null }> {
   const page = await list.ask(cursor, size);
   const passes = rowFilter(list.columnsOf(page), list.filter);
   if (!passes.ok) throw new Refused(passes.refusal);
@@ -75,7 +70,7 @@ async function readPage<Page, Row>(
   const matches = given.filter(passes.value);
   const excess = matches[wanted];
   const shorter = excess === undefined ? size : given.indexOf(excess);
-  return shorter < size ? readPage(list, cursor, wanted, shorter) : { page, matches };
+  return shorter < size ? readPage(list, cursor, wanted, shorter) : { page, matches, next: page.next };
 }
 
 /** A list is live only if all its pages were. */
@@ -99,4 +94,9 @@ export function limitOf(text: string): number {
 export function noteMoreRows(session: Session, { next }: Pick<Sourced, "next">): void {
   if (next !== null)
     session.note("There are more rows. To see them, raise --limit, or use --cursor with the `next` of -o json.");
+}
+
+/** For a list of which the server has left rows out, without a way to the rest. It is thrown after the rows are printed. */
+export function cutList(message: string, next: string): Refused {
+  return new Refused({ code: "ANSWERS_MISSING", message, next });
 }

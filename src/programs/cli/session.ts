@@ -57,12 +57,6 @@ type WithoutKind<Json> = Json extends unknown ? Omit<Json, "answer"> : never;
  */
 export type Sink = (text: string, changeKey: string) => void;
 
-const cutList: Refusal = {
-  code: "ANSWERS_MISSING",
-  message: "The server gives only the first rows of this list, so --filter has not searched all of it.",
-  next: "look the entry up by its name, or in vigocli envoys list",
-};
-
 export class Session {
   readonly host: CliHost;
   readonly options: GlobalOptions;
@@ -145,7 +139,6 @@ export class Session {
     this.#put(text, changeKey ?? textWithoutAges(json(rows)));
     const whenEmpty = filter.length === 0 ? listing.whenEmpty : "Nothing matches --filter.";
     if (this.isTable && headers && rows.length === 0 && whenEmpty !== undefined) this.note(whenEmpty);
-    if (listing.isCut === true && filter.length > 0) throw new Refused(cutList);
   }
 
   /**

@@ -2,6 +2,7 @@
  * Writes machines as the JSON that Ansible and Prometheus read, for the server and for vigocli alike. The text comes in
  * one piece for each page of machines, and is valid JSON only with its last piece, so that no part passes for the whole.
  */
+import { pagesFrom } from "../paging.ts";
 import { BlockList, isIP } from "node:net";
 import { mainAddressAmong } from "../../../core/fleet-model/packed-facts.ts";
 import { append } from "../../../core/kernel/collections.ts";
@@ -65,18 +66,15 @@ export async function* inventoryText(ask: AskPage, style: InventoryStyle): Async
 async function* distinctHosts(ask: AskPage): AsyncGenerator<readonly InventoryHost[]> {
   const rankOf = (one: InventoryHost): number => (one.isUnserved ? 0 : one.reachability === "online" ? 2 : 1);
   const hosts: InventoryHost[] = [];
-  let cursor: string | null = null;
-  do {
-    const page = await ask(cursor);
+  for await (const page of pagesFrom(null, ask, (one) => one.hosts.length)) {
     for (const host of page.hosts) {
       const last = hosts.at(-1);
       if (last?.hostname !== host.hostname) hosts.push(host);
       else if (rankOf(host) > rankOf(last)) hosts[hosts.length - 1] = host;
     }
-    cursor = page.next;
     // The namesake of the last one may begin the next page.
-    yield hosts.splice(0, cursor === null ? hosts.length : hosts.length - 1);
-  } while (cursor !== null);
+    yield hosts.splice(0, page.next === null ? hosts.length : hosts.length - 1);
+  }
 }
 
 /** No agent tells these. They would lead Ansible or Prometheus to its own host, or to a service on its own link. */

@@ -21,7 +21,7 @@ import type { FleetKey } from "../../../core/fleet-model/fleet-row.ts";
 import { encodeEnvoyCursor } from "../../../core/rooms/query/cursors.ts";
 import { comparePositions, positionOf } from "../../../core/protocol/envoy-order.ts";
 import { envoyPageMax, type EnvoySort } from "../../../core/protocol/envoys.ts";
-import { limitOf, noteMoreRows, readPages, type PagedList, type Pages } from "../pages.ts";
+import { cutList, limitOf, noteMoreRows, readPages, type PagedList, type Pages } from "../pages.ts";
 import { addCount } from "./envoy-count.ts";
 import { filterOf, filterOptions, isFiltered, searchFilters, type FilterOptions } from "./envoy-filter.ts";
 import { factColumns, noteUntold } from "./envoy-facts.ts";
@@ -154,19 +154,13 @@ async function showList(session: Session, given: ListOptions): Promise<Listed> {
   const [first] = pages;
   const lastSeen = Object.fromEntries(pages.flatMap((page) => Object.entries(page.lastSeen ?? {})));
   const roughlySeen = pages.flatMap((page) => page.roughlySeen ?? []);
-  const ofFilter = factColumns(options.fact);
   // Without headers, scripts find columns by their position.
   const showsOwn =
     session.options.headers &&
     (given.search !== undefined || envoys.some(({ hostname }) => hasEphemeralForm(hostname)));
-  const own = ownNameColumns(showsOwn ? envoys : [], ({ facts }) => facts);
   session.show({
     rows: envoys,
-    columns: [
-      ...columnsOf(session, lastSeen, roughlySeen),
-      ...ofFilter,
-      ...own.filter(({ name }) => ofFilter.every((other) => other.name !== name)),
-    ],
+    columns: columnsOf(session, options, { lastSeen, roughlySeen }, showsOwn ? envoys : []),
     nameOf: ({ hostname }) => hostname,
     json: (rows) => ({ envoys: rows, next, complete, vector: first.vector, bolts, lastSeen, roughlySeen }),
     isSorted: true,
@@ -208,11 +202,7 @@ async function readEnvoys(session: Session, options: ListOptions): Promise<Pages
     ask: (after, size) => session.ask("envoys", { ...input, cursor: after, limit: String(size) }),
     filter: session.options.filter,
     rowsOf: ({ envoys }) => envoys,
-    columnsOf: ({ lastSeen = {}, roughlySeen }) => [
-      ...columnsOf(session, lastSeen, roughlySeen),
-      ...factColumns(options.fact),
-      ...ownNameColumns<EnvoyJson>("any", ({ facts }) => facts),
-    ],
+    columnsOf: (page) => columnsOf(session, options, page, "any"),
   };
   const read = await readPages(list, cursor, isSortedHere ? Infinity : limit);
   if (!isSortedHere) return read;
@@ -223,12 +213,20 @@ async function readEnvoys(session: Session, options: ListOptions): Promise<Pages
   return { ...read, rows: placed.slice(0, limit).map(({ row }) => row), next };
 }
 
+/** `named` are the rows whose own names get columns. */
 function columnsOf(
   session: Session,
-  lastSeen: Readonly<Record<string, number>>,
-  roughlySeen: readonly string[] = [],
+  { fact }: ListOptions,
+  { lastSeen = {}, roughlySeen = [] }: Pick<Answer<"envoys">, "lastSeen" | "roughlySeen">,
+  named: readonly EnvoyJson[] | "any",
 ): readonly Column<EnvoyJson>[] {
-  return envoyColumns(lastSeen, new Set(roughlySeen), session.format === "table" && session.options.headers);
+  const ofFilter = factColumns(fact);
+  const own = ownNameColumns<EnvoyJson>(named, ({ facts }) => facts);
+  return [
+    ...envoyColumns(lastSeen, new Set(roughlySeen), session.format === "table" && session.options.headers),
+    ...ofFilter,
+    ...own.filter(({ name }) => ofFilter.every((other) => other.name !== name)),
+  ];
 }
 
 function orderOf(sortBy: string | undefined): { readonly sort: EnvoySort; readonly isFalling: boolean } {
@@ -385,7 +383,6 @@ function addEnvoysExpected(envoys: Command, host: CliHost): void {
       columns,
       nameOf: ({ hostname }) => hostname,
       json: (shown) => shown,
-      isCut: more,
       whenEmpty: "No envoys are expected.",
     });
     if (rows.some(({ why }) => why === "unconfirmed"))
@@ -395,7 +392,11 @@ function addEnvoysExpected(envoys: Command, host: CliHost): void {
     if (session.isTable && rows.some(({ why }) => why === "moved"))
       session.note("A moved machine is assigned to the bolt shown. Its move is finished once it checks in there.");
     if (rows.some(({ unserved }) => unserved !== undefined)) session.note(unservedNote);
-    if (more) session.note("The list is truncated: it shows only the first machines of each bolt.");
     if (missing.length > 0) throw unanswered(missing);
+    if (more)
+      throw cutList(
+        "The list is truncated: it shows only the first machines of each bolt.",
+        "to look a machine up, run vigocli envoys show NAME",
+      );
   });
 }

@@ -3,7 +3,6 @@ import { existsSync, lstatSync } from "node:fs";
 import { resolve } from "node:path";
 import { Argument, InvalidArgumentError, Option, type Command } from "commander";
 import { openFileMode, saveFile } from "../../../adapters/os/files.ts";
-import { Refused } from "../../../adapters/os/refused.ts";
 import {
   connectChoices,
   inventoryFormats,
@@ -16,9 +15,6 @@ import type { CliHost } from "../host.ts";
 import { badUsage, type Answer, type Session } from "../session.ts";
 import { factOption, factsHelp } from "./envoy-facts.ts";
 import { conditionOptions, filterOf, type FilterOptions } from "./envoy-filter.ts";
-
-/** A million machines. A faulty bolt could go on for ever. */
-const pagesMax = 2_000;
 
 type ByName<Value> = Readonly<Record<string, Value>>;
 type Variables = ByName<string | number | boolean | readonly string[]>;
@@ -89,8 +85,6 @@ async function gather(
   const pieces: string[] = [];
   let count = 0;
   const ask = async (cursor: string | null): Promise<Answer<"inventory">> => {
-    if (pieces.length > pagesMax)
-      throw new Refused({ code: "ANSWER_INVALID", message: "The server's list of machines does not end." });
     const page = await session.ask("inventory", {
       ...filter,
       crate,

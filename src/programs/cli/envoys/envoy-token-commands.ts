@@ -37,6 +37,7 @@ import {
   type MutationOptions,
 } from "../actions.ts";
 import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
+import { cutList } from "../pages.ts";
 import type { CliHost } from "../host.ts";
 import { compareText } from "../../../core/kernel/collections.ts";
 import { askForSecret, noteShortName } from "../access/secret-output.ts";
@@ -180,12 +181,15 @@ function addList(group: Command, host: CliHost): void {
       columns: tokenColumns(missing),
       nameOf: ({ id }) => id,
       json: (rows) => rows,
-      isCut: more,
       whenEmpty: "No enrollment tokens were found.",
     });
     for (const note of [...tokenNotes(answer), ...usedNotes(vouchers)]) session.note(note);
-    if (more) session.note("The list is truncated: it shows only the newest tokens.");
     if (missing.length > 0) throw unanswered(missing);
+    if (more)
+      throw cutList(
+        "The list is truncated: it shows only the newest tokens.",
+        "name an older token by its id or its text",
+      );
   });
 }
 

@@ -15,6 +15,7 @@ import {
 } from "../../../adapters/wording/pause-text.ts";
 import { attachList, attachMutation, showOutcome, withExample, type DryRunFields } from "../actions.ts";
 import { envoyNames, nameForOrder } from "../envoys/envoy-names.ts";
+import { cutList } from "../pages.ts";
 import type { CliHost } from "../host.ts";
 import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
 import { unheardText } from "../../../adapters/wording/unconfirmed-text.ts";
@@ -182,11 +183,11 @@ async function showList(session: Session, of: "freeze" | "hold"): Promise<void> 
     columns: columns[of],
     nameOf,
     json: (shown) => shown,
-    isCut: more > 0 && of === "hold",
     whenEmpty: `No ${of} is in force.`,
   });
   for (const { id, lack } of rows) if (lack !== undefined) session.note(`Under the freeze ${id}, ${lackText(lack)}.`);
-  if (more > 0 && of === "hold") session.note(`${more} more are not listed; vigocli envoys list marks them.`);
+  if (more > 0 && of === "hold")
+    throw cutList(`${more} more holds are not listed.`, "vigocli envoys list marks all held machines");
 }
 
 /** For a push: says which of these machines it does not reach as usual. */

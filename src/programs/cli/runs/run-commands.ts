@@ -94,14 +94,14 @@ async function showRuns(session: Session, options: ListOptions): Promise<void> {
     ask: (after, size) => askByStatus((more) => ask({ ...more, cursor: after }), statuses, size),
     filter: session.options.filter,
     rowsOf: ({ runs }) => runs,
-    columnsOf: () => [...runColumns, ...ownNameColumns<RunJson>("any", ({ own }) => own)],
+    columnsOf: () => columnsOf("any"),
   };
   const { pages, rows: runs, next, complete, bolts } = await readPages(list, cursor ?? null, limitOf(limit));
   const gaps = pages.some((page) => page.gaps !== undefined) ? pages.flatMap((page) => page.gaps ?? []) : undefined;
   session.show({
     rows: runs,
     // Without headers, scripts find columns by their position.
-    columns: [...runColumns, ...ownNameColumns(session.options.headers ? runs : [], ({ own }) => own)],
+    columns: columnsOf(session.options.headers ? runs : []),
     nameOf: nameOfRun,
     isFiltered: true,
     json: (rows) => ({ runs: rows, next, gaps, complete, bolts }),
@@ -169,6 +169,11 @@ const runColumns: readonly Column<RunJson>[] = [
   { name: "POLICY", wide: true, of: ({ policyVersion }) => String(policyVersion) },
   { name: "ERROR", wide: true, of: ({ error }) => error ?? "-" },
 ];
+
+/** `named` are the runs whose machines' own names get columns. */
+function columnsOf(named: readonly RunJson[] | "any"): readonly Column<RunJson>[] {
+  return [...runColumns, ...ownNameColumns<RunJson>(named, ({ own }) => own)];
+}
 
 function nameOfRun({ hostname, envoy, number }: RunJson): string {
   return `${hostname ?? envoy} ${number}`;

@@ -9,7 +9,7 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { failureRowsMax, type FailingSince, type TrendSpan } from "../../../core/protocol/runs.ts";
 import { attachList, withExample } from "../actions.ts";
-import { limitOf, noteMoreRows, readPages, type PagedList } from "../pages.ts";
+import { cutList, limitOf, noteMoreRows, readPages, type PagedList } from "../pages.ts";
 import { runsMissing } from "./missing-runs.ts";
 import type { CliHost } from "../host.ts";
 import { momentOf } from "../option-values.ts";
@@ -92,6 +92,8 @@ export function addFailures(group: Command, host: CliHost): void {
   attachList<{ readonly span: TrendSpan }>(trend, host, showTrend);
 }
 
+const listAll = "to list all failing envoys, run vigocli envoys list --failing";
+
 async function showFailures(session: Session): Promise<void> {
   const answer = await session.ask("run-failures", {});
   const { failures, failedAndGone, failing, more, complete, bolts } = answer;
@@ -101,7 +103,6 @@ async function showFailures(session: Session): Promise<void> {
     nameOf: ({ resource }) => resource ?? "",
     json: (rows) => ({ failures: rows, failedAndGone, failing, more, complete, bolts }),
     isSorted: true,
-    isCut: more,
     heading: [["failing", countText(failing, "envoy")], ...(failedAndGone ?? []).map(goneLine)],
     footing: sourceLines(bolts, "runs"),
   });
@@ -109,8 +110,12 @@ async function showFailures(session: Session): Promise<void> {
     session.isTable && session.options.headers ? (failures[0]?.example ?? failedAndGone?.[0]?.last) : undefined;
   if (example !== undefined)
     session.note(`To see the first example, run vigocli runs show ${example.hostname} ${example.number}`);
-  if (more) session.note("The counts are incomplete: some resources are omitted, or some envoys' runs were not read.");
   if (!complete) throw runsMissing(answer, "vigocli envoys expected");
+  if (more)
+    throw cutList(
+      "The counts are incomplete: some resources are omitted, or some envoys' runs were not read.",
+      listAll,
+    );
 }
 
 function goneLine(group: NonNullable<Answer<"run-failures">["failedAndGone"]>[number]): HeadingLine {
@@ -138,14 +143,13 @@ async function showFailing(session: Session, options: FailingOptions): Promise<v
     columns: failingColumns,
     nameOf: ({ hostname }) => hostname,
     json: (rows) => ({ envoys: rows, total, publish, next, more, complete, bolts }),
-    isCut: more,
     heading,
     footing: sourceLines(bolts, "runs"),
   });
   noteMoreRows(session, { next });
-  if (more) session.note("More envoys are failing than are shown. To list them all, run vigocli envoys list --failing");
   if (resource !== null && total === 0) session.note("To list the failing resources, run vigocli runs failures");
   if (!complete) throw runsMissing({ complete, bolts }, "vigocli envoys expected");
+  if (more) throw cutList("More envoys are failing than are shown.", listAll);
 }
 
 const barWidth = 20;

@@ -105,7 +105,8 @@ test("runs failures shows resources with their number of envoys, and says when t
   expect(out).toMatch(/\n12 +file:\/etc\/motd +20514 d +web-1\.east\.example\.com 7 +read-only/u);
   expect(out).toMatch(/\n1 +\(nothing was applied\) .* no catalog\n/u);
   expect(out).not.toContain("\u001b");
-  expect((await runAt("runs failures", () => answered({ more: true }))).err).toContain("The counts are incomplete");
+  const cut = await runAt("runs failures", () => answered({ more: true }));
+  expect([cut.code, cut.err]).toEqual([3, expect.stringContaining("The counts are incomplete")]);
   const gone = { ...old, source: "missing", ageMs: null } as const;
   expect((await runAt("runs failures", () => answered({ complete: false, bolts: [live, gone] }))).code).toBe(3);
   expect(JSON.parse((await runAt("runs failures -o json", () => answered())).out)).toMatchObject({ failing: 13 });
@@ -134,11 +135,13 @@ test("runs failing shows since when and why each envoy fails, and runs trend nam
   expect(shown.code).toBe(3);
 });
 
-test("--filter fails on a list of failing envoys that the server has cut", async () => {
+test("a list of failing envoys that the server has cut fails", async () => {
   const page = { envoys: [], total: 0, publish: null, next: null, complete: true, bolts: [live] };
-  const search = (more: boolean) =>
-    runAt("runs failing --filter hostname=web9", () => json({ type: "run-failing", ...page, more }));
-  expect(await search(true)).toMatchObject({ code: 3, err: expect.stringContaining("has not searched") as string });
+  const search = (more: boolean) => runAt("runs failing", () => json({ type: "run-failing", ...page, more }));
+  expect(await search(true)).toMatchObject({
+    code: 3,
+    err: expect.stringContaining("More envoys are failing") as string,
+  });
   expect((await search(false)).code).toBe(0);
 });
 
@@ -430,10 +433,19 @@ test("a sorted part that takes several pages is cut from the whole list, and has
   expect(decodeEnvoyCursor(next)).toMatchObject({ sort: "last-run", descending: true, position: { value: 601 } });
 });
 
-test("--filter takes a column that no match shows, and fails where it cannot search all of a list", async () => {
+test("--filter takes a column that no match shows", async () => {
   expect(await namesOf("--filter nodename=nobody")).toEqual([]);
-  const cut = (): AnswerJson => json({ type: "expected", envoys: [], more: true, missing: [] });
-  expect((await runAt("envoys expected --filter hostname=web", cut)).code).toBe(3);
+});
+
+test.each<[string, AnswerJson]>([
+  ["envoys expected", json({ type: "expected", envoys: [], more: true, missing: [] })],
+  ["envoys token list", json({ type: "token-list", tokens: [], more: true, missing: [], copies: [] })],
+  ["envoys holds", json({ type: "pauses", pauses: [], more: 1 })],
+])("%s exits with 3 if the server has cut its list", async (line, cut) => {
+  expect(await runAt(line, () => cut)).toMatchObject({
+    code: 3,
+    err: expect.stringContaining("ANSWERS_MISSING") as string,
+  });
 });
 
 test("a list whose pages run in a circle fails", async () => {
