@@ -12,7 +12,7 @@ steps:
   - {at: 30s, do: backup, bolt: b1, as: early}
   - {at: 40s, fault: agent-leave, envoys: "*.web.b1.example.com"}
   - {at: 45s, do: enroll-with, enrollment_token: web, envoys: 1, hostname: "{id}"}
-  - {at: 80s, do: restore, bolt: b1, backup: early}
+  - {at: 80s, do: restore, bolt: b1, backup: early, data_lost: true}
 expect:
   - {finally: {forgotten: true, exactly: 3}}
   - {finally: {on: b1, serves: 1}}

@@ -8,7 +8,7 @@ steps:
   - {at: 20s, do: make-token, on: b1, as: single, hostnames: "*"}
   - {at: 21s, do: backup, bolt: b1, as: night}
   - {at: 22s, do: rename-with, enrollment_token: single, envoys: old.b1.example.com, hostname: new.b1.example.com}
-  - {at: 45s, do: restore, bolt: b1, backup: night}
+  - {at: 45s, do: restore, bolt: b1, backup: night, data_lost: true}
   - {at: 50s, do: enroll-with, enrollment_token: single, hostname: late.b1.example.com}
 settle: 60s
 expect:

@@ -16,7 +16,7 @@ steps:
   - {at: 32s, do: take-out, on: b2, envoy: web1.b2.example.com}
   - {at: 33s, do: take-out, on: b2, envoy: web2.b2.example.com, replace: true}
   - {at: 35s, do: enroll, on: b2, hostname: web2.b2.example.com}
-  - {at: 60s, do: restore, bolt: b2, backup: night}
+  - {at: 60s, do: restore, bolt: b2, backup: night, data_lost: true}
   - {at: 61s, do: enroll-with, enrollment_token: leaked, hostname: thief.b1.example.com}
   - {at: 61s, do: enroll-with, enrollment_token: single, hostname: second.b2.example.com}
 settle: 60s

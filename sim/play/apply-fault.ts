@@ -2,6 +2,7 @@
  * Starts faults and schedules their end. Network faults are rules on links; machine faults act on a process, a disk or
  * a clock.
  */
+import { keptRemovals } from "../../src/core/rooms/restore/kept-removals.ts";
 import { assertNever, required } from "../../src/core/kernel/assert.ts";
 import { ofMs } from "../../src/core/kernel/time.ts";
 import { randomStreams } from "../world/sim-random.ts";
@@ -192,6 +193,14 @@ export type DiskFault = Extract<
   }
 >;
 
+/** A backup as `vigocli backup restore` puts it in place of this server's data. */
+function withRemovals(backup: KeptImage, { disk }: SimProcess): KeptImage {
+  if (disk.isDamaged) return backup;
+  const image = backup.image.copy();
+  image.apply(keptRemovals(disk.saved(), image.saved()));
+  return { ...backup, image };
+}
+
 function applyDiskFault(
   run: ScenarioRun,
   process: SimProcess,
@@ -237,7 +246,11 @@ function applyDiskFault(
       strike();
       run.checker.facts.noteRestore(process);
       process.crash(false);
-      process.disk.rewind(fault.fault === "wipe" ? firstImage : kept(fault.image));
+      if (fault.fault === "wipe") process.disk.rewind(firstImage);
+      else
+        process.disk.rewind(
+          fault.keeps_removals === true ? withRemovals(kept(fault.image), process) : kept(fault.image),
+        );
       if (fault.fault === "old-image" && fault.notice === true)
         process.disk.notice = `at ${fault.at} µs, from ${fault.image}`;
       return process.start();

@@ -331,6 +331,10 @@ export const faultForms = [
       .boolean()
       .optional()
       .describe("The server is told, as after vigocli backup restore; a snapshot leaves no notice."),
+    keeps_removals: z
+      .boolean()
+      .optional()
+      .describe("It keeps the removals and revocations of its database, if that can be read. Only in the simulator."),
   }),
   form("wipe", disaster(ofServer), "The disk is empty; the key is kept.", { bolt }),
   form(

@@ -1,7 +1,9 @@
 /** What was taken away after a backup, and what a restore of that backup makes of it. Real servers and agents. */
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { pinOf } from "../../src/adapters/crypto/pin.ts";
+import { AdminClient } from "../../src/programs/admin-api/client.ts";
 import { exitCodes } from "../../src/core/kernel/errors/exit-codes.ts";
 import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { cli, programs, runProgram, vigocli, type Ended } from "../support/run-program.ts";
@@ -91,21 +93,6 @@ test("a restore over another member warns of the wrong host", async () => {
   expect(await saidAt("east")).not.toContain("a different key");
 });
 
-test("the restore of a server without peers names what is back", async () => {
-  const fleet = await TrialFleet.founded({ names: ["east"] });
-  onTestFinished(() => fleet.end());
-  const east = fleet.server("east");
-  const token = await tokenOf(east, "*", 5);
-  for (const name of ["early", "late"]) await enroll(`${name}.east.example.com`, token);
-  await cli(east, ["envoys", "remove", "early.east.example.com", "--yes"]);
-  const restore = await backUp(east);
-  await cli(east, ["envoys", "remove", "late.east.example.com", "--yes"]);
-  await cli(east, ["envoys", "token", "revoke", token, "--yes"]);
-  const said = await restore();
-  expect(said).toMatch(/removed machine late\.east[^]*revoked enrollment token/u);
-  expect(said).not.toContain("early.east");
-});
-
 test("BK-101 BK-105 a restored standalone server warns, and takes no standby until the loss is accepted", async () => {
   const { fleet, primary, recoveryFile } = await Pair.prepare();
   await fleet.start("one");
@@ -136,13 +123,92 @@ test("BK-101 BK-105 a restored standalone server warns, and takes no standby unt
   await order(primary, invite);
 });
 
-test("a second restore does not take the data of the first for all that has happened", async () => {
-  const fleet = await TrialFleet.founded({ names: ["east"] });
-  onTestFinished(() => fleet.end());
-  const east = fleet.server("east");
-  const token = await tokenOf(east, "*");
-  const restore = await backUp(east);
-  await cli(east, ["envoys", "token", "revoke", token, "--yes"]);
-  expect(await restore()).toContain("the revoked enrollment token");
-  expect(await restore()).toContain("Warning: the restore undoes changes made after");
+/** A standalone server that has taken access away after its backup. */
+async function afterRevocations() {
+  const { fleet, primary: server } = await Pair.prepare();
+  await fleet.start("one");
+  const access = async (line: string): Promise<string> =>
+    (await cli(server, `auth token ${line}`.split(" "))).out.trim();
+  const admin = (): string => readFileSync(join(server.dataDir, "secrets", "admin.token"), "utf8").trim();
+  const texts = {
+    stays: await access("create stays --role owner"),
+    leaver: await access("create leaver --role owner"),
+    leaked: await access("create rotated --role viewer"),
+    oldAdmin: admin(),
+  };
+  const token = await tokenOf(server, "*", 5);
+  const machine = await enroll("old.example.com", token);
+  const file = await createBackup(server);
+  await order(server, "auth token revoke leaver --yes");
+  const later = { rotated: await access("rotate rotated --yes"), admin: await access("rotate admin --yes") };
+  await order(server, "envoys remove old.example.com --yes");
+  await order(server, `envoys token revoke ${token} --yes`);
+  await server.end();
+  const clientOf = (text: string): AdminClient => {
+    const pin = pinOf(readFileSync(join(server.dataDir, "tls", "cert"), "utf8"));
+    return new AdminClient({ server: server.url, trust: { pin }, token: text, timeoutMs: 60_000 });
+  };
+  /** The names of the texts that the server accepts. */
+  const accepted = async (): Promise<string[]> => {
+    const all = Object.entries({ ...texts, ...later });
+    const answers = await Promise.all(all.map(([, text]) => clientOf(text).ask("whoami", {})));
+    return all.flatMap(([name], at) => (answers[at]?.answer === "whoami" ? [name] : []));
+  };
+  const restore = async (): Promise<string> => {
+    const { code, err } = await vigocli(server, ["backup", "restore", ...file, "--replace", "--yes"]);
+    expect(code, err).toBe(0);
+    return err;
+  };
+  const start = (): Promise<void> => fleet.start("one");
+  return { server, token, machine, accepted, restore, start, asAdmin: () => clientOf(admin()) };
+}
+
+test("BK-106 a restore over readable data lets nobody back in, even if it is interrupted and repeated", async () => {
+  const { server, token, machine, accepted, restore, start } = await afterRevocations();
+  const at = (...names: string[]): string => join(server.dataDir, ...names);
+  expect(await restore()).not.toContain("Warning: the");
+  // This is the state after a crash in the middle of setting the data aside.
+  writeFileSync(at("restoring"), "2");
+  mkdirSync(at("replaced", "2"));
+  for (const part of ["bolt", "db"]) renameSync(at(part), at("replaced", "2", part));
+  expect(await restore()).not.toContain("Warning: the");
+  await start();
+  expect(await accepted()).toEqual(["stays", "rotated", "admin"]);
+  expect(await checkIn(machine)).toContain("ENVOY_REMOVED");
+  expect((await enroll("thief.example.com", token)).err).toContain("revoked");
+});
+
+test("BK-106 a restore over a damaged database suspends the access tokens until the local socket confirms them", async () => {
+  const { server, accepted, restore, start, asAdmin } = await afterRevocations();
+  writeFileSync(join(server.dataDir, "db", "vigo.db"), "damaged".repeat(1_000));
+  expect(await restore()).toMatch(/undoes changes made after[^]*new admin token[^]*suspended: stays, rotated\./u);
+  await start();
+  expect(await accepted()).toEqual([]);
+  expect((await cli(server, ["doctor"])).out).toMatch(/^access tokens +warning +suspended .* stays, rotated/mu);
+  const remote = await asAdmin().ask("auth-token-confirm", { name: "stays" });
+  expect(remote).toMatchObject({ refusal: { code: "FORBIDDEN" } });
+  expect((await cli(server, ["auth", "token", "confirm", "leaver"])).err).toContain("AUTH_TOKEN_REVOKED");
+  await order(server, "auth token rotate rotated --grace 1h --yes");
+  await order(server, "auth token confirm stays");
+  await server.end("SIGKILL");
+  await start();
+  expect(await accepted()).toEqual(["stays"]);
+});
+
+test("BK-106 a restored primary keeps a revocation that the copy of its standby lacks", async () => {
+  const { fleet, primary, standby } = await Pair.start();
+  const token = await tokenOf(primary, "*");
+  const file = await createBackup(primary);
+  // The copy gets ahead of the backup, so the primary takes it back.
+  await tokenOf(primary, "*");
+  await order(primary, "peer check");
+  await standby.end();
+  await cli(primary, ["envoys", "token", "revoke", token, "--yes"]);
+  await primary.end();
+  expect((await vigocli(primary, ["backup", "restore", ...file, "--replace", "--yes"])).code).toBe(0);
+  await fleet.start();
+  await expect.poll(() => primary.log()).toContain("taken back from the standby");
+  await primary.ready();
+  expect((await enroll("thief.example.com", token)).err).toContain("revoked");
+  await order(primary, "peer check");
 });

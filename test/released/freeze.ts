@@ -21,6 +21,7 @@ export async function freeze(commit: string): Promise<void> {
   const maker = new Maker(site, (wanted) => major > 0 || minor >= wanted);
   await maker.prepare();
   await Promise.all([maker.fillSpanner(), maker.fillStandalone()]);
+  await maker.suspendToken();
   // As in a crash, so that the database of east has a log to recover.
   await site.stop(["east"], "SIGKILL");
   await site.stop();
@@ -125,6 +126,17 @@ class Maker {
     await this.#publish("solo", "base", "", signed);
     await this.#runUntil("base", "db1.solo", "db2.solo");
     if (this.#since(2)) await this.#pauseAndStage("solo", signed);
+  }
+
+  /** A restore suspends a token of which the replaced data know nothing. */
+  async suspendToken(): Promise<void> {
+    if (!this.#since(7)) return;
+    const site = this.#site;
+    await site.vigocli("south", "auth token create carol --role viewer --out carol.token");
+    await site.vigocli("south", "backup create south.backup --passphrase-file passphrase");
+    await site.stop(["south"]);
+    rmSync(site.path("south/data/secrets/tokens.json"));
+    await site.vigocli("south", "backup restore south.backup --passphrase-file passphrase --replace --yes");
   }
 
   /** One is served, one has left, and one is banned. */

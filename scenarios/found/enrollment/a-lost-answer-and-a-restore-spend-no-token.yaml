@@ -14,7 +14,7 @@ steps:
   - {at: 1m, do: reassign, on: b2, envoy: web2.b3.example.com, from: b3, to: b2}
   - {at: 1m1ms, do: backup, bolt: b3, as: at-60001}
   - {at: 1m2ms, do: rename-with, enrollment_token: t6x60002, envoys: web1.b2.example.com, hostname: t6x60002-renamed.b3.example.com}
-  - {at: 1m4s280ms, do: restore, bolt: b3, backup: at-60001, keep_config: true}
+  - {at: 1m4s280ms, do: restore, bolt: b3, backup: at-60001, keep_config: true, data_lost: true}
   - {at: 4m38s, do: repair, activate: true}
   - {at: 4m53s, do: repair, activate: true}
   - {at: 5m8s, do: repair, activate: true}

@@ -14,7 +14,7 @@ steps:
   - {at: 31s, do: revoke-token, on: b2, enrollment_token: leaked}
   - {at: 32s, do: enroll-with, enrollment_token: single, hostname: first.b2.example.com}
   - {at: 33s, do: take-out, on: b2, envoy: out.b2.example.com}
-  - {at: 70s, do: restore, bolt: b2, backup: nightly}
+  - {at: 70s, do: restore, bolt: b2, backup: nightly, data_lost: true}
   - {at: 71s, do: enroll-with, enrollment_token: single, hostname: second.b2.example.com}
   - {at: 72s, do: enroll-with, enrollment_token: leaked, hostname: stranger.b2.example.com}
   - {at: 110s, do: enroll-with, enrollment_token: leaked, hostname: stranger.b1.example.com, via: b1}

@@ -18,7 +18,7 @@ steps:
   - {at: 2m55s946ms, do: join, bolt: b6, with: at-166857-121, via: b3, retry: 5s, dry_run: first}
   - {at: 2m55s947ms, do: join, bolt: b5, with: at-166857-121, via: b1, retry: 5s}
   - {at: 2m57s493ms, fault: restart, bolt: b1}
-  - {at: 3m16s174ms, do: restore, bolt: b4, backup: t7x93174, keep_config: true}
+  - {at: 3m16s174ms, do: restore, bolt: b4, backup: t7x93174, keep_config: true, data_lost: true}
   - {at: 3m16s796ms, fault: stop, bolt: b3, until: 3m17s675ms}
   - {at: 3m17s214ms, fault: isolate, bolts: b4, until: 3m21s214ms}
   - {at: 3m17s314ms, do: enroll, on: b4, hostname: stranger197214.b4.example.com, dry_run: first}

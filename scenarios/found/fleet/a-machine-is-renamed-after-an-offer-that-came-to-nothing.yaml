@@ -40,7 +40,7 @@ steps:
   - {at: 1m18s411ms, do: rebalance-order, on: b1, order: status}
   - {at: 1m23s974ms, do: drain-status, on: b2, bolt: b1}
   - {at: 1m28s38ms, do: takeover, on: b1, bolt: b2, dry_run: first}
-  - {at: 1m34s200ms, do: restore, bolt: b1, backup: t10x72200, keep_config: true}
+  - {at: 1m34s200ms, do: restore, bolt: b1, backup: t10x72200, keep_config: true, data_lost: true}
   - {at: 1m37s200ms, do: enroll-with, enrollment_token: t10x72200, hostname: t10x72200-late.b1.example.com}
   - {at: 1m37s453ms, do: make-token, on: b2, as: t16x98453, hostnames: t16x98453-*, uses: 1, ttl: 1d}
   - {at: 2m12s424ms, do: pin, on: b1, hostname: db2.b1.example.com}

@@ -28,7 +28,7 @@ steps:
   - {at: 1m1s150ms, do: enroll-with, enrollment_token: t4x60001, hostname: "t4x60001-5-{n}.b1.example.com", envoys: 3, via: b1}
   - {at: 1m2s345ms, do: enroll-with, enrollment_token: t7x60002, hostname: "t7x60002-9-{n}.b2.example.com", envoys: 1, via: b2}
   - {at: 1m21s207ms, fault: pause, bolt: b2, until: 1m40s423ms}
-  - {at: 1m25s732ms, do: restore, bolt: b3, backup: at-60001, keep_config: false}
+  - {at: 1m25s732ms, do: restore, bolt: b3, backup: at-60001, keep_config: false, data_lost: true}
   - {at: 1m25s734ms, do: enroll-with, enrollment_token: t4x60001, hostname: "other-6-{n}.b3.example.com", envoys: 1, via: b1}
   - {at: 1m34s234ms, do: show-envoy, on: b3, machine: crowd8.b1.example.com, source: local}
   - {at: 1m34s234ms, do: read-journal, on: b2, actor: some-viewer, limit: 200, pages: 12}

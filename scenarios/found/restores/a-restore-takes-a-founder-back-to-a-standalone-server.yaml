@@ -10,7 +10,7 @@ steps:
   - {at: 1m38s560ms, do: grow, bolt: b1}
   - {at: 1m39s60ms, do: found, on: b1}
   - {at: 2m45s53ms, do: enroll, on: b1, hostname: z12.east.org}
-  - {at: 2m49s850ms, do: restore, bolt: b1, backup: at-82927, keep_config: false}
+  - {at: 2m49s850ms, do: restore, bolt: b1, backup: at-82927, keep_config: false, data_lost: true}
   - {at: 3m9s370ms, do: enroll-with, enrollment_token: t7x82927, hostname: "t7x82927-9-{n}.b1.example.com", envoys: 1}
   - {at: 3m38s, do: repair, activate: true}
   - {at: 3m53s, do: repair, activate: true}

@@ -18,7 +18,7 @@ steps:
   - {at: 1m41s230ms, do: enroll, on: b1, hostname: web6.b1.example.com}
   - {at: 2m1s904ms, do: make-token, on: b1, as: t12x122904, hostnames: "*", uses: 5, ttl: 2m}
   - {at: 2m2s904ms, do: rename-with, enrollment_token: t12x122904, envoys: web5.b1.example.com, hostname: t12x122904-renamed.b2.example.com}
-  - {at: 2m6s787ms, do: restore, bolt: b2, backup: at-60001, keep_config: false}
+  - {at: 2m6s787ms, do: restore, bolt: b2, backup: at-60001, keep_config: false, data_lost: true}
   - {at: 4m5s, do: repair, activate: false}
   - {at: 4m20s, do: repair, activate: false}
   - {at: 4m35s, do: repair, activate: false}

@@ -12,4 +12,4 @@ steps:
   - {at: 50s, do: backup, bolt: b1, as: before}
   - {at: 1m, do: rename-with, enrollment_token: names, envoys: web1.b1.example.com, hostname: db1.b2.example.com}
   - {at: 1m2ms, fault: agent-crash, envoys: web1.b1.example.com, until: 70s}
-  - {at: 1m3s, do: restore, bolt: b1, backup: before}
+  - {at: 1m3s, do: restore, bolt: b1, backup: before, data_lost: true}

@@ -10,7 +10,7 @@ steps:
   - {at: 35s, do: invite, on: b1, as: first}
   - {at: 36s, do: join, bolt: b2, with: first}
   - {at: 90s, fault: agent-crash, envoys: web1.b2.example.com, until: 170s}
-  - {at: 100s, do: restore, bolt: b2, backup: old}
+  - {at: 100s, do: restore, bolt: b2, backup: old, data_lost: true}
   - {at: 120s, do: take-out, on: b2, envoy: web1.b2.example.com}
   - {at: 130s, do: grow, bolt: b2}
   - {at: 140s, do: join, bolt: b2, with: first}

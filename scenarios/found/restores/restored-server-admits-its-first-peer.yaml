@@ -19,7 +19,7 @@ steps:
   - {at: 1m9s304ms, do: make-token, on: b1, as: t9x70304, hostnames: t9x70304-*, uses: 1, ttl: 1m}
   - {at: 1m10s304ms, do: backup, bolt: b1, as: at-70304}
   - {at: 1m12s372ms, do: take-out, on: b1, envoy: web7.b1.example.com, replace: false, by_key: false}
-  - {at: 1m13s431ms, do: restore, bolt: b1, backup: at-70304, keep_config: true}
+  - {at: 1m13s431ms, do: restore, bolt: b1, backup: at-70304, keep_config: true, data_lost: true}
   - {at: 1m54s261ms, fault: power-cut, bolt: b1, until: 3m12s528ms}
   - {at: 3m36s232ms, do: grow, bolt: b1}
   - {at: 3m36s232ms, do: invite, on: b1, as: queued-216232}

@@ -12,7 +12,7 @@ steps:
   - {at: 1m15s254ms, do: make-token, on: b2, as: t6x76254, hostnames: t6x76254-*, uses: 1}
   - {at: 1m16s254ms, do: backup, bolt: b2, as: t6x76254}
   - {at: 1m16s354ms, do: rename-with, enrollment_token: t6x76254, envoys: web1.b2.example.com, hostname: t6x76254-renamed.b2.example.com}
-  - {at: 1m53s254ms, do: restore, bolt: b2, backup: t6x76254, keep_config: true}
+  - {at: 1m53s254ms, do: restore, bolt: b2, backup: t6x76254, keep_config: true, data_lost: true}
   - {at: 3m43s, do: repair, activate: true}
   - {at: 3m58s, do: repair, activate: true}
   - {at: 4m13s, do: repair, activate: true}

@@ -12,7 +12,7 @@ steps:
   - {at: 1m48s802ms, do: enroll, on: b2, envoys: 4, hostname: "slow108802-{n}.b2.example.com", dry_run: first}
   - {at: 1m50s802ms, do: pin, on: b2, hostname: slow108802-4.b2.example.com, to: b1}
   - {at: 1m51s802ms, do: rebalance, on: b1, rate: 1}
-  - {at: 2m3s189ms, do: restore, bolt: b1, backup: at-60002, keep_config: false}
+  - {at: 2m3s189ms, do: restore, bolt: b1, backup: at-60002, keep_config: false, data_lost: true}
   - {at: 2m47s, do: repair, activate: true}
   - {at: 3m2s, do: repair, activate: true}
   - {at: 3m17s, do: repair, activate: true}

@@ -18,9 +18,9 @@ steps:
   - {at: 1m28s626ms, do: rename-with, enrollment_token: t10x88526, envoys: web2.b1.example.com, hostname: t10x88526-renamed.b2.example.com}
   - {at: 1m31s377ms, do: take-out, on: b1, envoy: web2.b1.example.com, replace: false, by_key: false, dry_run: first}
   - {at: 1m31s877ms, do: enroll, on: b1, hostname: web2.b1.example.com, dry_run: first}
-  - {at: 1m56s526ms, do: restore, bolt: b2, backup: t10x88526, keep_config: true}
+  - {at: 1m56s526ms, do: restore, bolt: b2, backup: t10x88526, keep_config: true, data_lost: true}
   - {at: 1m56s890ms, do: revoke-token, on: b1, enrollment_token: t4x60001, by_text: false, digits: 64}
-  - {at: 1m57s, do: restore, bolt: b1, backup: at-60001, keep_config: false}
+  - {at: 1m57s, do: restore, bolt: b1, backup: at-60001, keep_config: false, data_lost: true}
   - {at: 1m57s377ms, do: enroll-with, enrollment_token: t4x60001, hostname: "t4x60001-5-{n}.b1.example.com", envoys: 1, via: b2}
   - {at: 1m59s526ms, do: enroll-with, enrollment_token: t10x88526, hostname: t10x88526-late.b2.example.com}
   - {at: 2m32s, do: repair, activate: true}

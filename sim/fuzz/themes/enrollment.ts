@@ -206,7 +206,7 @@ class EnrollmentEvents {
       random.percent(50)
         ? this.#revoke(context, token, meanwhile())
         : this.#use(context, token, meanwhile(), token.uses),
-      at(restoredMs, { do: "restore", bolt, backup, keep_config: random.percent(50) }),
+      at(restoredMs, { do: "restore", bolt, backup, keep_config: random.percent(50), data_lost: random.percent(50) }),
       this.#use(context, token, laterMs(context, restoredMs), 1),
       ...this.#verified(context, restoredMs),
     ];
@@ -356,7 +356,7 @@ class EnrollmentEvents {
       at(nowMs - 1_000, { do: "make-token", on: bolt, as: name, hostnames: `${name}-*`, uses: 1 }),
       at(nowMs, { do: "backup", bolt, as: name }),
       at(nowMs + 100, { do: "rename-with", enrollment_token: name, envoys, hostname: named("renamed") }),
-      at(restoredMs, { do: "restore", bolt, backup: name, keep_config: true }),
+      at(restoredMs, { do: "restore", bolt, backup: name, keep_config: true, data_lost: true }),
       at(restoredMs + 3_000, { do: "enroll-with", enrollment_token: name, hostname: named("late") }),
     ];
   }

@@ -49,7 +49,7 @@ function restored(context: GeneratorContext): EventGroup {
     at(backupMs, { do: "backup", bolt, as: "nightly" }),
     ...orders(random.between(1, 3), backupMs, restoredMs),
     ...(random.percent(60) ? [isolation] : []),
-    at(restoredMs, { do: "restore", bolt, backup: "nightly", keep_config: true }),
+    at(restoredMs, { do: "restore", bolt, backup: "nightly", keep_config: true, data_lost: false }),
     ...orders(random.between(1, 4), restoredMs, reachedMs),
   ];
 }

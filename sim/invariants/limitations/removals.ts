@@ -5,11 +5,11 @@ export const removals = {
   "removal-lost": {
     title: "a removal, a revocation or a use of a token is lost with every disk that held it",
     explanation:
-      "A removal is lost if, before it reaches another bolt, every disk that stores it is lost or restored from a " +
-      "backup. Repeat the removals and revocations that you ordered since the backup.",
+      "A removal is lost if, before it reaches another bolt, every disk that stores it is lost, or put back to " +
+      "an earlier state. Repeat the removals and revocations that you ordered since the backup.",
     shownBy: [],
     whyNotShown:
-      "No server has it any more. `backup restore` lists what comes back, if it can read the data that it replaces, " +
+      "No server has it any more. `backup restore` keeps the removals if it can read the data that it replaces, " +
       "and a server without peers then warns of the restore itself.",
     oracles: ["P2", "P6"],
     pages: ["docs/reference/removals.md"],

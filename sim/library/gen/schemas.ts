@@ -317,6 +317,10 @@ export type Step = {
       /** The bolt that gets the request. */ readonly on: string;
     }
   | {
+      /** An operator confirms the clock of a server, which revokes or renews what it has made in the future. */ readonly do: "trust-clock";
+      /** The server. */ readonly bolt: string;
+    }
+  | {
       /** An operator backs a server up: its database, its server.yaml and its license. */ readonly do: "backup";
       /** The server. */ readonly bolt: string;
       /** The name of the backup. */ readonly as: string;
@@ -326,6 +330,7 @@ export type Step = {
       /** The server. */ readonly bolt: string;
       /** The name of the backup. */ readonly backup: string;
       /** Keeps the server.yaml that is there. */ readonly keep_config?: boolean;
+      /** The present data cannot be read, so the restore does not keep their removals and revocations. */ readonly data_lost?: boolean;
     }
   | {
       /** An operator hands an envoy over. */ readonly do: "reassign";
@@ -1126,6 +1131,7 @@ export type Fault = {
       /** The bolt with the fault. */ readonly bolt: string;
       /** The copy. */ readonly image: string;
       /** The server is told, as after vigocli backup restore; a snapshot leaves no notice. */ readonly notice?: boolean;
+      /** It keeps the removals and revocations of its database, if that can be read. Only in the simulator. */ readonly keeps_removals?: boolean;
     }
   | {
       /** The disk is empty; the key is kept. */ readonly fault: "wipe";

@@ -148,7 +148,7 @@ function followChecks(exercise: Exercise, server: SimProcess): void {
   if ((server.license()?.nodes ?? 0) < 1_000_000 || warns(/^licen/u))
     exercise.order({ do: "install-license", bolt: on, alone: true });
   // A server whose clock was ahead at its first start has stored that time.
-  if (warns(/^time$/u)) server.run((driver) => driver.onWall(true));
+  if (warns(/^time$/u)) exercise.play({ do: "trust-clock", bolt: on });
   if (warns(/^freeze$/u)) exercise.play({ do: "unfreeze", on });
   if (warns(/^hold$/u))
     for (const envoy of exercise.spanner.scene.world.envoys)

@@ -55,6 +55,8 @@ export class Tokens {
   readonly byId = new Map<string, Token>();
   readonly #truth: GroundTruth;
   readonly #revokes: SentRequest[] = [];
+  /** The ids that a server has named when its clock was trusted. */
+  readonly #inFuture = new Set<string>();
   readonly #unanswered = new Map<Applicant, Enroll>();
   /** For each of those orders, the bolts to which its server had no link when it was given. */
   readonly #unlinked = new Map<SentRequest, readonly string[]>();
@@ -74,6 +76,7 @@ export class Tokens {
       scene: { world },
       knowledge,
     } = this.#truth;
+    if (answer.type === "made-in-future") for (const { id } of answer.made) this.#inFuture.add(id);
     if (answer.type === "token-created" && answer.token !== null) {
       const id = idOf(answer.token);
       const contacts = world.processes.filter((other) => areInTouch(world, sent.to, other));
@@ -206,6 +209,7 @@ export class Tokens {
   }
 
   mayBeRevoked({ id }: Token): boolean {
+    if (this.#inFuture.has(id)) return true;
     return this.#revokes.some((sent) => {
       if (sent.answer?.type === "token-revoked") return sent.answer.token.id === id;
       return (

@@ -32,7 +32,7 @@ export function rowIn(answer: AdminAnswer): RowId | null {
 }
 
 /** Whether this request asks for this row. Bolts write the kinds that are not listed by their server.yaml, too. */
-export function asksFor({ request, to }: SentRequest, { id, origin, body }: Row, list: MemberList): boolean {
+export function asksFor({ request, to, answer }: SentRequest, { id, origin, body }: Row, list: MemberList): boolean {
   // The member list may have grown since the order, and with it the bolts that a name fits.
   const names = (text: string | null, bolt: BoltId | null): boolean =>
     text === null || bolt === null
@@ -43,6 +43,7 @@ export function asksFor({ request, to }: SentRequest, { id, origin, body }: Row,
     case "admit":
       return request.type === "join" && to.id === body.key && request.bundle.mint === body.mint;
     case "revoke":
+      if (answer?.type === "made-in-future") return isOwn && answer.made.some((one) => one.id === body.mint);
       return request.type === "invite-revoke" && isOwn && body.mint.startsWith(request.invite.toLowerCase());
     case "leave":
       return request.type === "leave" && isOwn && request.successor?.key === body.successor?.key;

@@ -10,6 +10,7 @@ import {
   type CheckIn,
   type Served,
 } from "../../../src/core/fleet-model/agent.ts";
+import type { Pause } from "../../../src/core/roster/pause-rows.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SentRequest } from "../../invariants/oracle.ts";
@@ -36,7 +37,7 @@ export class PausedBolts implements Judge {
     const { hostname } = request;
     this.#judgeInForce(envoy, by, request, reply);
     for (const { id, kind } of reply.pauses?.pauses ?? []) {
-      const why = this.#whyWrong(by, id, envoy, hostname);
+      const why = this.#whyWrong(by, { id, kind }, envoy, hostname);
       if (why !== null) this.#fail(by, `tells ${hostname} of a ${kind} ${why}`);
     }
     this.#judgeReleases(by, request, reply);
@@ -74,9 +75,10 @@ export class PausedBolts implements Judge {
   }
 
   /** Why the server must not tell this machine of the pause; null if it may. */
-  #whyWrong(server: SimProcess, id: string, envoy: SimEnvoy, hostname: string): string | null {
-    const begun = this.#orders.begun.get(id);
+  #whyWrong(server: SimProcess, told: Pick<Pause, "id" | "kind">, envoy: SimEnvoy, hostname: string): string | null {
+    const begun = this.#orders.begun.get(told.id);
     if (begun === undefined) {
+      if ([...this.#orders.renewed.values()].includes(told.kind)) return null;
       // An order without a clear answer may have begun a pause, whose id nobody has learned.
       const mayHaveBegun = (sent: SentRequest): boolean => "reason" in sent.request && outcomeOf(sent) === "uncertain";
       return this.#scene.history.requests.some(mayHaveBegun) ? null : "that nobody ordered";

@@ -38,6 +38,8 @@ export function ordersFor({ requests }: History, hostname: string, type: "freeze
 
 export class Orders {
   readonly begun = new Map<string, Begun>();
+  /** The kinds of the pauses, by id, that a server has named when its clock was trusted. Others have taken their places. */
+  readonly renewed = new Map<string, string>();
   readonly #scene: Scene;
   /** The orders that end pauses, and those that remove bolts. */
   readonly #ends: SentRequest[] = [];
@@ -65,6 +67,7 @@ export class Orders {
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
+    if (answer.type === "made-in-future") for (const { id, kind } of answer.made) this.renewed.set(id, kind);
     const before = this.#members.get(sent);
     this.#members.delete(sent);
     if (before === undefined || answer.type !== "pause-ordered") return;
@@ -99,6 +102,7 @@ export class Orders {
 
   /** Whether an order that may have ended it was given anywhere. */
   mayBeEnded({ pause, sent }: Begun): boolean {
+    if (this.renewed.has(pause.id)) return true;
     const type = pause.kind === "freeze" ? "unfreeze" : "release";
     return this.#ends.some((end) =>
       end.answer?.type === "pause-ordered"

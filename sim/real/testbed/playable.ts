@@ -78,6 +78,8 @@ export function checkPlayable(scenario: Scenario, on: RealNetwork | undefined, c
     const [field, value] = "do" in event ? ["do", event.do] : ["fault", event.fault];
     const message = "do" in event ? whyNotReal(event) : isEverydayFault(event) ? drawn : unplayable[event.fault];
     if (message !== undefined) complain(["steps", at, field], { message, value });
+    if ("keeps_removals" in event && event.keeps_removals === true)
+      complain(["steps", at, "keeps_removals"], { message: "A real disk is put back as it was copied." });
     if ("fault" in event && event.fault === "disk-rot" && (event.in === "runs" || event.in === "journal"))
       complain(["steps", at, "in"], {
         message: "A running server's records cannot be picked out of its file.",

@@ -76,6 +76,17 @@ export const serverSteps = [
     play: (step, operator) =>
       operator.give(step.on, step.id, { request: { type: "licence" }, command: ["license", "explain"] }),
   }),
+  simulatedStep("trust-clock", {
+    about: "An operator confirms the clock of a server, which revokes or renews what it has made in the future.",
+    fields: { bolt: name("The server.") },
+    notReal: "real servers share the clock of their machine",
+    play: ({ bolt }, simulator) => {
+      const server = simulator.server(bolt);
+      const clockMs = server.clock.wallMs(simulator.world.loop.nowUs);
+      simulator.ask(bolt, undefined, { type: "made-in-future", clockMs });
+      if (server.isUp()) server.run((driver) => driver.onWall(true));
+    },
+  }),
   simulatedStep("backup", {
     about: "An operator backs a server up: its database, its server.yaml and its license.",
     fields: { bolt: name("The server."), as: name("The name of the backup.") },
@@ -91,10 +102,14 @@ export const serverSteps = [
       bolt: name("The server."),
       backup: name("The name of the backup."),
       keep_config: z.boolean().default(false).describe("Keeps the server.yaml that is there."),
+      data_lost: z
+        .boolean()
+        .default(false)
+        .describe("The present data cannot be read, so the restore does not keep their removals and revocations."),
     },
     answers: ["restored", "no backup"],
     notReal: "use the fault old-image",
-    play: ({ at, id, bolt, backup, keep_config: keepsConfig }, simulator) => {
+    play: ({ at, id, bolt, backup, keep_config: keepsConfig, data_lost: isLost }, simulator) => {
       const image = imageOf(bolt, backup);
       const kept = simulator.state(keptConfigs).get(image);
       if (kept === undefined) return simulator.recordAnswer(id, "no backup");
@@ -104,7 +119,7 @@ export const serverSteps = [
       const config = keepsConfig ? { ...server.config, license: kept.license } : { ...kept, addresses };
       const isRecorded = config.mode === "spanner" && (!keepsConfig || server.wasMember());
       server.config = isRecorded ? { ...config, isClaimEdited: false } : config;
-      simulator.cause({ at, fault: "old-image", bolt, image, notice: true });
+      simulator.cause({ at, fault: "old-image", bolt, image, notice: true, keeps_removals: !isLost });
       simulator.recordAnswer(id, "restored");
     },
   }),

@@ -1,15 +1,15 @@
 /**
  * The last step of `vigocli backup restore`: replaces the folders of a data directory (its `parts`, such as db/ and
  * tls/) with those of an unpacked backup. The data directory may be a mount point, so it cannot be renamed as a whole,
- * and its parts are moved one by one. Meanwhile a marker, the empty file `restoring`, keeps a server from starting on a
- * mixture of old and new parts (BK-7).
+ * and its parts are moved one by one. Meanwhile a marker, the file `restoring`, keeps a server from starting on a
+ * mixture of old and new parts (BK-7). It holds the N of the first attempt, so that a repeated one finds the old parts.
  *
  * The steps are: write the marker, move the old parts to replaced/N, move the new parts in, write server.yaml, and
  * remove the marker. After an error everything is moved back.
  */
 import { existsSync, lstatSync, readdirSync, renameSync, statSync } from "node:fs";
-import { join } from "node:path";
-import { makeFolder, openFileMode, removeFile, saveFile, secretFolderMode, syncFolder } from "../os/files.ts";
+import { basename, join } from "node:path";
+import { loadText, makeFolder, openFileMode, removeFile, saveFile, secretFolderMode, syncFolder } from "../os/files.ts";
 import { Refused } from "../os/refused.ts";
 import { parts } from "./archive.ts";
 
@@ -68,6 +68,22 @@ export function nextAside(dataDir: string): string {
   }
 }
 
+/**
+ * The folder that has this part of the data that a restore replaces; null if that is not known. Interrupted attempts may
+ * have moved the part aside, and put one of the backup in its place.
+ */
+export function folderOfReplaced(dataDir: string, part: string): string | null {
+  if (!isRestoring(dataDir)) return dataDir;
+  // For 0.6.0, whose marker is empty.
+  const first = Number(loadText(markerPath(dataDir), 64));
+  if (!(first > 0)) return null;
+  for (let number = first; ; number++) {
+    const folder = join(dataDir, "replaced", String(number));
+    if (!existsSync(folder)) return dataDir;
+    if (existsSync(join(folder, part))) return folder;
+  }
+}
+
 export interface Swap {
   /** The caller holds its lock. */
   readonly dataDir: string;
@@ -91,7 +107,7 @@ export function swapIn({ dataDir, unpacked, aside, finish }: Swap): void {
       syncFolder(to);
     }
   };
-  saveFile(markerPath(dataDir), new Uint8Array(0), openFileMode);
+  if (!wasMarked) saveFile(markerPath(dataDir), Buffer.from(basename(aside)), openFileMode);
   try {
     moveAll([...namesInUse(dataDir), ...foreignCopies(dataDir)], dataDir, aside);
     moveAll(readdirSync(unpacked), unpacked, dataDir);

@@ -20,6 +20,8 @@ export interface DatedToken {
 
 export interface TokenInputs {
   readonly accessTokens?: readonly DatedToken[];
+  /** The names of the access tokens that a restore has suspended. */
+  readonly suspendedTokens?: readonly string[];
   /** The enrollment tokens that machines may depend on; `lastingTokens` of the core says which those are. */
   readonly enrollmentTokens?: readonly IssuedEnrollmentToken[];
   readonly groups?: readonly GroupReport[];
@@ -40,10 +42,21 @@ export function noticeMs({ madeMs, expiresMs }: Life): number {
 
 /** `nowMs` is the time by which tokens end, which does not go back with the clock. */
 export function tokenFindings(
-  { accessTokens = [], enrollmentTokens = [], groups = [] }: TokenInputs,
+  { accessTokens = [], suspendedTokens = [], enrollmentTokens = [], groups = [] }: TokenInputs,
   nowMs = 0,
 ): Finding[] {
-  return [...accessFindings(accessTokens, nowMs), ...enrollmentFindings(enrollmentTokens, groups, nowMs)];
+  const access = suspendedTokens.length > 0 ? [suspendedFinding(suspendedTokens)] : accessFindings(accessTokens, nowMs);
+  return [...access, ...enrollmentFindings(enrollmentTokens, groups, nowMs)];
+}
+
+export const suspendedAdvice =
+  "on the server's host, run vigocli auth token confirm NAME for each one that was neither revoked nor rotated " +
+  "after the backup, and revoke or rotate the others";
+
+function suspendedFinding(names: readonly string[]): Finding {
+  const title = "A restore has suspended access tokens";
+  const says = `suspended since a restore: ${listText(names)}`;
+  return { check: "access tokens", result: "warning", title, says, next: suspendedAdvice, count: names.length };
 }
 
 function accessFindings(tokens: readonly DatedToken[], nowMs: number): Finding[] {

@@ -13,13 +13,16 @@ interface Made {
   readonly why: string | null;
 }
 
-export function madeText({ kind, id, name, createdBy, boltName, why }: Made): string {
-  const what = {
+export function madeName({ kind, id, name }: Pick<Made, "kind" | "id" | "name">): string {
+  return {
     "access-token": `access token ${name}`,
     invite: `invite ${shortId(id)} for ${name || "whoever carries it"}`,
     "envoy-token": `enrollment token ${shortId(id)} for ${name}`,
   }[kind];
-  const made = `${what}, made ${createdBy === null ? "" : `by ${createdBy} `}at ${boltName}`;
+}
+
+export function madeText({ createdBy, boltName, why, ...what }: Made): string {
+  const made = `${madeName(what)}, made ${createdBy === null ? "" : `by ${createdBy} `}at ${boltName}`;
   return why === null ? made : `${made}. ${why}`;
 }
 

@@ -21,6 +21,7 @@ import type { StatusAnswer, StatusRequest } from "./status.ts";
 import type { RecoveryAnswer, RecoveryRequest } from "./recovery.ts";
 import type { RemovalsUndone, UndoRemovals } from "./removals.ts";
 import type { PauseAnswer, PauseRequest } from "./pauses.ts";
+import type { FutureAnswer, FutureRequest } from "./future.ts";
 import type { AcceptRestore, RestoreAccepted } from "./restore.ts";
 import type { Banned, BanRequest } from "./ephemeral.ts";
 import type { PreviewAnswer, PreviewRequest } from "./server-changes.ts";
@@ -43,6 +44,7 @@ export type AdminRequest =
   | UndoRemovals
   | BanRequest
   | AcceptRestore
+  | FutureRequest
   | EnvoysRequest
   | RunsRequest;
 
@@ -64,6 +66,7 @@ export type AdminAnswer =
   | RemovalsUndone
   | Banned
   | RestoreAccepted
+  | FutureAnswer
   | EnvoysAnswer
   | RunsAnswer
   | { readonly type: "refused"; readonly refusal: Refusal; readonly row: SignedRow | null };

@@ -175,7 +175,11 @@ function outcomeOf(answer: AnswerJson): Pick<Refusal, "code" | "message"> | stri
   if (answer.answer === "refused") return answer.refusal;
   if (answer.answer === "uploaded") return `file ${answer.digest}`;
   if (answer.answer === "auth-token-revoked" && answer.signIns !== undefined) return answer.info.name;
-  return answer.answer === "auth-token" || answer.answer === "auth-token-revoked" ? `token:${answer.info.id}` : "";
+  return answer.answer === "auth-token" ||
+    answer.answer === "auth-token-confirmed" ||
+    answer.answer === "auth-token-revoked"
+    ? `token:${answer.info.id}`
+    : "";
 }
 
 /**

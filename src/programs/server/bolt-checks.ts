@@ -46,6 +46,10 @@ export function monitorOf(
       ...boltInputs(bolt, store),
       disk: disk.readings(),
       accessTokens: datedTokens(tokens()?.list() ?? []),
+      suspendedTokens:
+        tokens()
+          ?.list()
+          .flatMap(({ name, state }) => (state === "suspended" ? [name] : [])) ?? [],
       hasDamagedRuns: database.stats().hasDamagedRuns,
     }),
     hasInherited: (self) => hasInheritedPatterns({ self: self as BoltId, roster: bolt.roster }),

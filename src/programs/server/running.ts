@@ -13,6 +13,7 @@ import { Codec } from "../../core/driver/codec.ts";
 import { Driver } from "../../core/driver/driver.ts";
 import { signerOf, type SignatureScheme } from "../../core/driver/keys.ts";
 import type { NetPort, Ports as HostPorts } from "../../core/driver/ports.ts";
+import { correctedMs } from "../../core/protocol/future.ts";
 import type { JournalOrder } from "../../core/protocol/journal.ts";
 import { NoteLog } from "./note-log.ts";
 import { readinessOf, whenStarted, type Readiness } from "./readiness.ts";
@@ -70,8 +71,6 @@ const joinTimeout = ofMs(20_000);
 const wallEveryMs = 10_000;
 const checkEveryMs = 2_000;
 const graceMs = 5_000;
-/** Time services set clocks back by up to this much, so only a clock that is further behind causes a warning. */
-const correctedMs = 60_000;
 
 export interface ServerOptions {
   readonly ctx: ServerContext;
@@ -223,11 +222,23 @@ export class RunningServer {
   applyClockTrust(): void {
     const { log, ctx } = this.#options;
     try {
-      if (consumeClockTrust(ctx.config.dataDir)) this.#driver.onWall(true);
+      if (!consumeClockTrust(ctx.config.dataDir)) return;
     } catch (caught) {
       if (!(caught instanceof Refused)) throw caught;
       const { code, value, next } = caught.refusal;
       log.error("the request to trust the clock cannot be removed, so it is ignored", { code, value, next });
+      return;
+    }
+    this.#driver.onWall(true);
+    this.signIns.endFuture(wallMs());
+    for (const { name } of this.#tokens?.madeInFuture(wallMs()) ?? []) {
+      try {
+        this.#tokens?.revoke({ name, dryRun: false });
+        log.warn("an access token was made in the future, and is revoked", { name });
+      } catch (caught) {
+        if (!(caught instanceof Refused)) throw caught;
+        log.error("the revocation of an access token could not be saved", { name, code: caught.refusal.code });
+      }
     }
   }
 

@@ -72,6 +72,7 @@ const tokenColumns: readonly Column<Token>[] = [
     "Actions",
     (token) => (
       <span class="acts">
+        {token.state === "suspended" && <code>vigocli auth token confirm {token.name}</code>}
         {token.state !== "revoked" && <Action order={rotate(token)} />}
         <Action order={revoke(token)} />
       </span>

@@ -9,7 +9,8 @@ import type { BoltId, RowId } from "../../kernel/id.ts";
 import { sorted } from "../../kernel/collections.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import type { Secret } from "../../kernel/verified.ts";
-import type { AdminRequest, AdminAnswer } from "../../protocol/admin.ts";
+import type { AdminAnswer, AdminRequest } from "../../protocol/admin.ts";
+import { isInFuture } from "../../protocol/future.ts";
 import type { InviteReport } from "../../protocol/membership.ts";
 import { nameOf } from "../../roster/names.ts";
 import { compareRows, type Mint, type Revoke, type SignedRow } from "../../roster/row.ts";
@@ -217,7 +218,21 @@ export function onRevoked(order: RevokeOrder, room: MembershipRoom, ctx: Members
     "a minted invite is missing from the roster",
   );
   ctx.note({ what: "revoked", detail: order.mint satisfies RowId });
-  answerRevoked(order.call, invite, false, room, ctx);
+  if (order.call !== null) answerRevoked(order.call, invite, false, room, ctx);
+}
+
+/** The unused invites that this bolt has made after `clockMs`. */
+export function futureInvites(world: World, clockMs: number): Invite[] {
+  const own = [...world.roster.view().invites.values()].filter(
+    ({ minter }) => isMember(world) && minter === world.self,
+  );
+  return own.filter(
+    ({ mintedMs, admits, revoked }) => isInFuture(mintedMs, clockMs) && admits.length === 0 && revoked === null,
+  );
+}
+
+export function revokeFutureInvites({ state }: MembershipRoom, world: World): void {
+  for (const { mint } of futureInvites(world, world.wallMs)) queueRow(state, { type: "revoke", call: null, mint });
 }
 
 /** `spanner invite list`, oldest first. */

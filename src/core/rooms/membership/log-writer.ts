@@ -189,7 +189,8 @@ function settle(order: LogOrder, outcome: Outcome<SignedRow>, room: MembershipRo
     case "mint":
       return outcome.ok ? onMinted(order, outcome.value, room, ctx) : ctx.refuse(order.call, outcome.refusal);
     case "revoke":
-      return outcome.ok ? onRevoked(order, room, ctx) : ctx.refuse(order.call, outcome.refusal);
+      if (outcome.ok) return onRevoked(order, room, ctx);
+      return order.call === null ? undefined : ctx.refuse(order.call, outcome.refusal);
     case "admit":
       return onAdmitSettled(order, outcome.ok ? outcome.value : null, room, ctx);
     case "claim":

@@ -17,7 +17,7 @@ import { failedWrite } from "../storage.ts";
 import { takeAttempt } from "./answers.ts";
 import { claimConfigured, claimInUse, onPin, onReconfigure } from "./claim.ts";
 import { foundStandalone, onInit, onProfileWritten, onRecoveryKey, registerProfile } from "./found.ts";
-import { onInvite, onInviteList, onInviteShow, onRevoke, onTokenKey } from "./invite.ts";
+import { onInvite, onInviteList, onInviteShow, onRevoke, onTokenKey, revokeFutureInvites } from "./invite.ts";
 import { onJoin, onJoinNotStored, onJoinReply, onJoined } from "./join.ts";
 import { onConsent, onConsented, onLeave, queueLeave } from "./leave.ts";
 import { onAct, onPublish, onRowFailed, onRowStored, writeNext } from "./log-writer.ts";
@@ -145,6 +145,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
         revoked: register,
         jump: register,
         linked: () => (ctx.world.config.mode === "standalone" ? register() : undefined),
+        "clock-trusted": () => revokeFutureInvites(room, ctx.world),
         act: (event) => onAct(event, room, ctx),
         pause: (event) => onAct(event, room, ctx),
         publish: (event) => onPublish(event, room, ctx),

@@ -82,7 +82,8 @@ export type LogOrder =
       readonly tokenKey: BoltId;
       readonly tokenSeed: Secret;
     }
-  | { readonly type: "revoke"; readonly call: CallId; readonly mint: RowId }
+  /** `call` is null for an invite that was made in the future. */
+  | { readonly type: "revoke"; readonly call: CallId | null; readonly mint: RowId }
   /** `asked` lists the other members, which have all confirmed that they support a new recovery key. */
   | {
       readonly type: "recovery";

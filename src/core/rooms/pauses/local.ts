@@ -9,22 +9,22 @@ import { isStandalone } from "../../roster/view.ts";
 import type { CallId } from "../context.ts";
 import { whyNoWrites } from "../storage.ts";
 import { standingOf } from "./standing.ts";
-import { listWrites, type PausesContext, type PausesState } from "./state.ts";
+import { listWrites, type LocalPause, type PausesContext, type PausesState } from "./state.ts";
 
 /** The ends that are kept, for agents that were off at their release. */
 const endsKept = 256;
 /** A pause is kept for so long after its time, in case the clock was wrong. */
 const keptMs = 86_400_000;
 
-export function addLocal(state: PausesState, body: PauseRow, call: CallId, ctx: PausesContext): void {
-  const all = [...state.written, body];
+export function addLocal(state: PausesState, body: PauseRow, call: CallId | null, ctx: PausesContext): void {
+  const all = [...state.written, { ...body, madeMs: ctx.world.wallMs }];
   const begun = all.filter(
     ({ begins }) => begins !== null && isInForce(begins, ctx.world.wallMs - keptMs) && !body.ends.includes(begins.id),
   );
   write(state, [...all.filter(({ begins }) => begins === null).slice(-endsKept), ...begun], call, ctx);
 }
 
-function write(state: PausesState, local: readonly PauseRow[], call: CallId | null, ctx: PausesContext): void {
+function write(state: PausesState, local: readonly LocalPause[], call: CallId | null, ctx: PausesContext): void {
   ctx.store(listWrites("pauses", state.written, local), [], { type: "local", forCall: call, call, local });
   state.written = local;
 }
@@ -50,5 +50,5 @@ export function carryOver(state: PausesState, ctx: PausesContext): void {
   if (body === undefined) return left.length < state.written.length ? write(state, left, null, ctx) : undefined;
   cover("a freeze or hold of a standalone server was carried into its spanner");
   state.isCarrying = true;
-  ctx.emit({ type: "pause", call: null, body });
+  ctx.emit({ type: "pause", call: null, body: { kind: "pause", begins: body.begins, ends: body.ends } });
 }

@@ -12,7 +12,9 @@ export const accessTokenSchema = z
     name: z.string(),
     id: z.string().describe("Identifies its current text, and is no secret. Empty in a dry run."),
     role,
-    state: z.enum(["active", "expired", "revoked"]),
+    state: z
+      .enum(["active", "expired", "revoked", "suspended"])
+      .describe("`suspended`: by a restore, until it is confirmed."),
     createdMs: z.number().nullable().describe("When it was created or last rotated; null for the admin token."),
     createdBy: z.string().nullable(),
     expiresMs: z.number().nullable().describe("Null: never."),

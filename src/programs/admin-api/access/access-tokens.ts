@@ -5,13 +5,15 @@
  *
  *   active --rotate--> active, with another text
  *   active --lifetime ends--> expired --rotate--> active
- *   active | expired --revoke--> revoked; listed until a new token takes its name, or the list is full
+ *   active --a restore that cannot tell whether it was revoked--> suspended --confirm | rotate--> active
+ *   active | expired | suspended --revoke--> revoked; listed until a new token takes its name, or the list is full
  */
 import { randomBytes } from "node:crypto";
 import { replaceAdminToken } from "../../../adapters/os/admin-token.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import type { Role } from "../../../core/protocol/access.ts";
+import { isInFuture, type MadeInFuture } from "../../../core/protocol/future.ts";
 import type { AccessTokenJson } from "./access-json.ts";
 import { hashOf, type Caller } from "./caller.ts";
 import {
@@ -139,9 +141,11 @@ export class AccessTokens {
         throw new Refused(adminRefusal("cannot have an expiry or a grace period"));
       return this.#rotateAdmin(change);
     }
-    const { name, role, hash, createdMs, createdBy, expiresMs, revokedMs } = this.#find(change.name);
-    if (revokedMs !== null) throw new Refused(revokedAlready(name, role));
-    const previous = graceMs === 0 ? null : { hash, untilMs: Math.min(this.#now() + graceMs, expiresMs ?? Infinity) };
+    const { name, role, hash, createdMs, createdBy, expiresMs, revokedMs } = this.#findUnrevoked(change.name);
+    const previous =
+      graceMs === 0 || revokedMs !== null
+        ? null
+        : { hash, untilMs: Math.min(this.#now() + graceMs, expiresMs ?? Infinity) };
     const lifetimeMs = expiresMs === null ? null : expiresMs - createdMs;
     // A token that rotates itself keeps its maker, so that it can still be traced back to that maker.
     const by = change.by === name ? createdBy : change.by;
@@ -154,12 +158,30 @@ export class AccessTokens {
     const token = this.#find(name);
     if (dryRun) return this.#infoOf(token);
     token.revokedMs ??= this.#now();
+    delete token.isSuspended;
     this.#isSaved = false;
     const failure = this.flush();
     if (failure === null) return this.#infoOf(token);
     const message =
       "The token is revoked, but the revocation could not be saved to disk, so a restart may make it valid again.";
     throw new Refused({ ...failure, message, next: "fix the disk, then repeat this command" });
+  }
+
+  /** Ends the suspension of a token. One that is not suspended stays as it is. */
+  confirm({ name, dryRun }: Omit<Change, "by">): AccessTokenJson {
+    if (this.#isAdmin(name)) return this.#adminInfo();
+    const token = this.#findUnrevoked(name);
+    const { isSuspended: _, ...confirmed } = { ...token, revokedMs: null };
+    if (!dryRun)
+      this.#save({ ...this.#file, tokens: this.#file.tokens.map((one) => (one === token ? confirmed : one)) });
+    return this.#infoOf(confirmed);
+  }
+
+  /** The tokens that got their text after `clockMs` and are not revoked. */
+  madeInFuture(clockMs: number): MadeInFuture[] {
+    return this.#file.tokens
+      .filter((one) => isInFuture(one.createdMs, clockMs) && this.#stateOf(one) !== "revoked")
+      .map(({ name, hash }) => ({ kind: "access-token", id: idOf(hash), name }));
   }
 
   /** Whether a token, in any state, has this name or id. */
@@ -253,8 +275,14 @@ export class AccessTokens {
     throw new Refused({ code: "AUTH_TOKEN_UNKNOWN", message, value, next });
   }
 
-  #stateOf({ revokedMs, expiresMs }: StoredToken): AccessTokenJson["state"] {
-    if (revokedMs !== null) return "revoked";
+  #findUnrevoked(value: string): StoredToken {
+    const token = this.#find(value);
+    if (this.#stateOf(token) === "revoked") throw new Refused(revokedAlready(token.name, token.role));
+    return token;
+  }
+
+  #stateOf({ revokedMs, isSuspended, expiresMs }: StoredToken): AccessTokenJson["state"] {
+    if (revokedMs !== null) return isSuspended === true ? "suspended" : "revoked";
     return expiresMs !== null && this.#now() >= expiresMs ? "expired" : "active";
   }
 
@@ -309,7 +337,12 @@ function nameLikeId(value: string): Refusal {
 
 function revokedAlready(value: string, role: Role): Refusal {
   const next = `vigocli auth token create ${value} --role ${role}`;
-  return { code: "AUTH_TOKEN_REVOKED", message: "This token was revoked, so it cannot be rotated.", value, next };
+  return {
+    code: "AUTH_TOKEN_REVOKED",
+    message: "This token was revoked, so it cannot be rotated or confirmed.",
+    value,
+    next,
+  };
 }
 
 function adminRefusal(what: string): Refusal {

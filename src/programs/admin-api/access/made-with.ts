@@ -149,7 +149,8 @@ async function accessTokensHere(search: Search): Promise<{ made: MadeJson[]; ent
     const entries = await doneOrders(ask, search.self, readVerbs);
     const all = tokens.list();
     const line = new Lineage(root, entries ?? [], all);
-    const isNew = ({ name, state }: AccessTokenJson): boolean => state === "active" && name !== root && !made.has(name);
+    const isNew = ({ name, state }: AccessTokenJson): boolean =>
+      (state === "active" || state === "suspended") && name !== root && !made.has(name);
     const found = all.filter((one) => isNew(one) && line.has(one, tokens.nowMs()));
     const isLast = !cascade || dryRun || found.length === 0 || round === roundsMax;
     for (const { id, name, createdBy } of found) {

@@ -6,7 +6,7 @@ import type { Caller } from "./caller.ts";
 
 export function datedTokens(listed: readonly AccessTokenJson[]): DatedToken[] {
   return listed.flatMap(({ name, state, createdMs, expiresMs, lastUsedMs }) =>
-    state === "revoked" || createdMs === null || expiresMs === null
+    state === "revoked" || state === "suspended" || createdMs === null || expiresMs === null
       ? []
       : [{ name, madeMs: createdMs, expiresMs, lastUsedMs }],
   );

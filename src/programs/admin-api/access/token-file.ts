@@ -20,6 +20,8 @@ const storedToken = z.object({
   createdBy: z.string(),
   expiresMs: moment.nullable(),
   revokedMs: moment.nullable(),
+  /** A restore has set `revokedMs`, which a confirmation takes back. So a release without this field refuses the token. */
+  isSuspended: z.boolean().exactOptional(),
   /** The text before the last rotation, while it still counts. */
   previous: z.object({ hash, untilMs: moment }).nullable(),
   lastUse,

@@ -8,6 +8,7 @@ import { randomBytes } from "node:crypto";
 import type { SignInSettings } from "../../../adapters/config/sign-in.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { allows, type Actor } from "../../../core/protocol/access.ts";
+import { isInFuture } from "../../../core/protocol/future.ts";
 import type { OrderInput } from "../../../core/protocol/journal.ts";
 import { isSameActor } from "../../../core/protocol/sign-ins.ts";
 import type { WebSessionJson } from "../access/access-json.ts";
@@ -136,6 +137,11 @@ export class SignIns {
   /** Ends all of one person, under whichever label, with their browsers and the codes that they have not used. */
   endPerson(name: string): void {
     for (const [hash, one] of this.#open) if (isSameActor(one.by.actor.name, name)) this.#open.delete(hash);
+  }
+
+  /** Ends those that began after `clockMs`. */
+  endFuture(clockMs: number): void {
+    for (const [hash, one] of this.#open) if (isInFuture(one.beganMs, clockMs)) this.#open.delete(hash);
   }
 
   /** Who has signed in, also by a code that is not used yet. */

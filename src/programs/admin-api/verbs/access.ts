@@ -137,6 +137,20 @@ export const accessVerbs = {
       return { answer: "auth-token", ...issued, dryRun: input.dryRun };
     },
   }),
+  "auth-token-confirm": serverVerb({
+    route: "POST /auth/tokens/{name}/confirm",
+    role: "owner",
+    about: "Makes a token valid again that a restore has suspended. Only the local socket takes this order.",
+    input: z.strictObject({ name: known, dryRun }),
+    journal: "first",
+    output: answer("auth-token-confirmed", { info: accessTokenSchema, dryRun: z.boolean() }),
+    answer: (input, { tokens }, { actor }) => {
+      if (actor.credential === "socket")
+        return { answer: "auth-token-confirmed", info: tokens.confirm(input), dryRun: input.dryRun };
+      const next = "run this command as root on the server's host, without --server. Or rotate the token";
+      return refusedJson({ code: "FORBIDDEN", message: "A token is confirmed only at the local socket.", next });
+    },
+  }),
   "web-link": serverVerb({
     route: "POST /web/links",
     role: "viewer",

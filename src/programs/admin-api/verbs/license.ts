@@ -2,6 +2,9 @@
 import { z } from "zod";
 import type { Json } from "../../../adapters/status/json.ts";
 import { licenseUseSchema } from "../../../adapters/status/status-json.ts";
+import { wallMs } from "../../../adapters/os/clock.ts";
+import { invariant } from "../../../core/kernel/assert.ts";
+import { futureKinds } from "../../../core/protocol/future.ts";
 import { refusedJson } from "../refusal-json.ts";
 import { answer, serverVerb, verb } from "../verb.ts";
 import { noInput } from "./fields.ts";
@@ -37,6 +40,22 @@ export const licenseVerbs = {
     input: noInput,
     output: answer("licence", { licence: licenseSchema, limits: z.record(z.string(), z.number()).exactOptional() }),
     request: () => ({ type: "licence" }),
+  }),
+  "made-in-future": serverVerb({
+    route: "GET /clock/future",
+    role: "owner",
+    about: "The tokens, invites, freezes and holds that this server has made at a later time than its clock shows.",
+    input: noInput,
+    output: answer("made-in-future", {
+      made: z.array(z.object({ kind: z.enum(futureKinds), id: z.string(), name: z.string() })),
+    }),
+    answer: async (_input, { ask, tokens }, { actor }) => {
+      const clockMs = wallMs();
+      const found = await ask(actor.name, { type: "made-in-future", clockMs });
+      if (found.type === "refused") return refusedJson(found.refusal);
+      invariant(found.type === "made-in-future", "a question about the future got another answer");
+      return { answer: "made-in-future" as const, made: [...tokens.madeInFuture(clockMs), ...found.made] };
+    },
   }),
   "license-fingerprint": serverVerb({
     route: "GET /license/fingerprint",

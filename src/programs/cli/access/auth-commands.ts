@@ -32,6 +32,7 @@ export interface Outputs {
     "auth-token-revoke",
     "info" | "created" | "made" | "admitted" | "gaps" | "groups" | "signIns" | "namesakes"
   >;
+  readonly "auth token confirm": Mutation<"auth-token-confirm", "info">;
   readonly "auth token rotate": Mutation<"auth-token-create", "info" | "token">;
 }
 
@@ -77,6 +78,7 @@ export function addAuthCommands(root: Command, host: CliHost): void {
   });
   addRevoke(group, host);
   addRotate(group, host);
+  addConfirm(group, host);
 }
 
 const columns: readonly Column<AccessTokenJson>[] = [
@@ -241,6 +243,23 @@ function addRotate(group: Command, host: CliHost): void {
     storeLogin(loginPath(host, login.server), { ...login, token });
     session.note(`Your login for ${login.server} now uses the new token.`);
   });
+}
+
+function addConfirm(group: Command, host: CliHost): void {
+  const confirm = group
+    .command("confirm")
+    .description("Make a token valid again that a restore has suspended; only on the server's host.")
+    .argument(...nameArgument);
+  attachMutation(
+    withExample(confirm, "vigocli auth token confirm prometheus"),
+    host,
+    async (session, { dryRun }, args) => {
+      const { info } = await session.ask("auth-token-confirm", { name: nameIn(args), dryRun });
+      const { name, state } = info;
+      const words = { would: `confirm the token ${name}`, done: `The token ${name} is ${state}.` };
+      showOutcome(session, { ...words, facts: factsOf(info), json: { info }, name });
+    },
+  );
 }
 
 /** Requests the secret text of a token, and writes it to the file of --out or to stdout. */

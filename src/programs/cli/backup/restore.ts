@@ -36,12 +36,11 @@ import {
 } from "./backup-file.ts";
 import { destinationOf, textForTls, type Destination, type RestoreOptions } from "./destination.ts";
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
-import type { BroughtBack } from "../../../adapters/backup/brought-back.ts";
-import { findWhatIsBack, noteWhatIsBack } from "./what-is-back.ts";
+import { hasPeers, keepOut, noteKeptOut, type KeptOut } from "./kept-out.ts";
 
 export type VerifiedJson = BackupJson & Checked;
 
-export interface RestoredJson extends VerifiedJson {
+export interface RestoredJson extends VerifiedJson, KeptOut {
   readonly dataDir: string;
   readonly configFile: string;
   readonly owner: string;
@@ -49,8 +48,6 @@ export interface RestoredJson extends VerifiedJson {
   readonly keptIn: string | null;
   /** No license of the backup is good on this machine. */
   readonly needsLicense: boolean;
-  /** What a server without peers accepts again; null if it has peers, or its present data cannot be read. */
-  readonly broughtBack: BroughtBack | null;
 }
 
 interface Backup extends Archive {
@@ -96,16 +93,16 @@ export async function restoreBackup(session: Session, file: string, options: Res
       const unpacked = await unpackChecked(session, backup, folder);
       if (!options.force && !options.dryRun) await requireOriginalGone(backup.manifest, unpacked.pin);
       const question = `Replace the server in ${dataDir} with this backup of server ${backup.manifest.name}?`;
-      const found = await findWhatIsBack(folder, dataDir, backup.manifest.createdMs);
-      noteWhatIsBack(session, found, backup.manifest.createdMs);
+      const kept = await keepOut({ folder, key: unpacked.json.key, dataDir, nowMs: session.host.nowMs() });
+      noteKeptOut(session, kept, folder, backup.manifest.createdMs);
       if (isReplacing) warnOfOtherServer(session, dataDir, unpacked.json);
       if (isReplacing) await session.confirm(question, options.dryRun, "This replaces the server of this machine");
       leaveRestoreNotice(folder, `the backup of ${wallText(backup.manifest.createdMs)}`, session.host.nowMs());
       // Without peers, a kept server.yaml is all that is left of a later claim.
       const { config } = destination;
-      if (config.mode === "spanner" && !(found.isAlone && options.keepConfig) && loadMemberMarker(folder) !== null)
+      if (config.mode === "spanner" && (hasPeers(folder) || !options.keepConfig) && loadMemberMarker(folder) !== null)
         recordUnedited(folder, config);
-      finish(session, unpacked, destination, found.isAlone ? found.back : null, options.dryRun);
+      finish(session, unpacked, destination, kept, options.dryRun);
     });
     if (!options.dryRun) session.note(nextStep(backup.manifest, destination));
   } catch (caught) {
@@ -209,7 +206,7 @@ function finish(
   session: Session,
   unpacked: Unpacked,
   destination: Destination,
-  back: BroughtBack | null,
+  kept: KeptOut,
   isDryRun: boolean,
 ): void {
   const { configFile, config, owner, oldText } = destination;
@@ -226,14 +223,12 @@ function finish(
     owner: owner.name,
     keptIn,
     needsLicense,
-    broughtBack: back,
+    ...kept,
   };
   const places = { data: dataDir, config: configFile, owner: owner.name, "old data": keptIn ?? "-" };
   showOutcome(session, {
     would: `restore ${json.name} into ${dataDir}`,
-    done:
-      `Server ${json.name} is restored. ` +
-      "Access tokens are as in the backup: if you revoked any after the backup was made, revoke them again.",
+    done: `Server ${json.name} is restored.`,
     facts: [...unpacked.facts, ...Object.entries(places)],
     json,
     name: json.name,

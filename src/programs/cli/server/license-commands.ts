@@ -43,6 +43,8 @@ import {
   type DryRunFields,
   type MutationOptions,
 } from "../actions.ts";
+import type { MadeInFuture } from "../../../core/protocol/future.ts";
+import { noteMadeInFuture, requireNoneInFuture } from "./trust-clock.ts";
 import { addLicenseIssue } from "./license-issue.ts";
 import { isForLocalServer, localConfig } from "./local-server.ts";
 import type { CliHost } from "../host.ts";
@@ -66,7 +68,11 @@ export interface Outputs {
     readonly expires: string;
   } & DryRunFields;
   readonly "license explain": Answer<"licence">["licence"];
-  readonly "license update": { readonly pid: number } & DryRunFields;
+  readonly "license update": {
+    readonly pid: number;
+    /** With --trust-clock: the tokens and invites that are revoked, and the pauses that get their lifetime anew. */
+    readonly madeInFuture?: readonly MadeInFuture[];
+  } & DryRunFields;
   readonly "license fingerprint": { readonly fingerprint: string };
 }
 
@@ -322,7 +328,11 @@ function addLicenseCounts(group: Command, host: CliHost): void {
   const update = asMutation(
     group.command("update").description("Have the server on this host read licenses, TLS and server.yaml again."),
   );
-  update.option("--trust-clock", "the clock of this host is right, though the server has seen a later time", false);
+  update.option(
+    "--trust-clock",
+    "the clock of this host is right; revokes what the server has made at a later time",
+    false,
+  );
   withExample(update, "vigocli license update", "vigocli license update --trust-clock");
   attach<UpdateOptions>(update, host, updateLocal);
 }
@@ -366,6 +376,7 @@ async function updateLocal(session: Session, { dryRun, trustClock }: UpdateOptio
   const { dataDir } = localConfig(session.options, session.host);
   let pid = requireServer(dataDir);
   const clock = wallText(session.host.nowMs());
+  const madeInFuture = trustClock ? await noteMadeInFuture(session) : [];
   if (trustClock) {
     // A server judges licenses by the latest time it has seen, so a clock that was once ahead ends them early.
     // --trust-clock makes the server forget that later time.
@@ -376,13 +387,14 @@ async function updateLocal(session: Session, { dryRun, trustClock }: UpdateOptio
     if (!dryRun) requestClockTrust(dataDir);
   }
   const outcome = dryRun ? "" : await reloadLicense(session, pid);
+  if (!dryRun && madeInFuture.length > 0) await requireNoneInFuture(session);
   const taking = trustClock ? ` and take ${clock} for the time` : "";
   const takes = trustClock ? ` and takes ${clock} for the time` : "";
   showOutcome(session, {
     would: `have process ${pid} read its files again${taking}`,
     done: `Process ${pid} reads its files again${takes}. ${outcome}`,
     facts: [["process", String(pid)]],
-    json: { pid },
+    json: { pid, ...(trustClock && { madeInFuture }) },
     name: String(pid),
   });
 }

@@ -39,6 +39,7 @@ const answers: Answers = (verb, input) => {
   if (
     verb === "whoami" ||
     verb === "auth-token-create" ||
+    verb === "auth-token-confirm" ||
     verb === "auth-token-revoke" ||
     verb === "auth-token-rotate"
   ) {
@@ -255,6 +256,7 @@ const lines: Readonly<Record<string, readonly [line: string, would: string]>> = 
   "force-push": ["force-push web-1 web-2", "apply policy on 2 envoys"],
   "spanner bolt push": ["spanner bolt push west-1", "apply policy on 2 envoys"],
   "auth token create": ["auth token create alice --role viewer", "make the token alice"],
+  "auth token confirm": ["auth token confirm alice", "confirm the token alice"],
   "auth token revoke": ["auth token revoke alice", "revoke the token alice"],
   "auth token rotate": ["auth token rotate alice", "give the token alice a new text"],
   logout: ["logout", "log out of https://bolt.test:8443"],

@@ -16,6 +16,7 @@ import { sha256Hex } from "../../../kernel/digest.ts";
 import type { BoltId } from "../../../kernel/id.ts";
 import { ofMs } from "../../../kernel/time.ts";
 import { parsePattern } from "../../../pattern/glob.ts";
+import { isInFuture } from "../../../protocol/future.ts";
 import type { PeerReply, PeerRequest } from "../../../protocol/peer.ts";
 import {
   enrollmentTokenLimits,
@@ -259,7 +260,8 @@ export function rememberedTokens(room: EnvoysRoom, world: World): readonly KeptE
 /** What stays of the list when it is stored. */
 function heldTokens(room: EnvoysRoom, world: World): KeptEnrollmentToken[] {
   const held = new Set([...endedTokens(room, world), ...rememberedTokens(room, world)]);
-  return room.tokens.filter((one) => held.has(one));
+  // A token from the future has to be revoked when the time is turned back, even if it has expired.
+  return room.tokens.filter((one) => held.has(one) || isInFuture(one.madeMs, world.clockMs));
 }
 
 function issuedOf({
