@@ -2,7 +2,7 @@
  * Starts faults and schedules their end. Network faults are rules on links; machine faults act on a process, a disk or
  * a clock.
  */
-import { keptRemovals } from "../../src/core/rooms/restore/kept-removals.ts";
+import { keptRemovals } from "../../src/adapters/backup/kept-removals.ts";
 import { assertNever, required } from "../../src/core/kernel/assert.ts";
 import { ofMs } from "../../src/core/kernel/time.ts";
 import { randomStreams } from "../world/sim-random.ts";

@@ -10,7 +10,7 @@ import { openSqliteStore, type SqliteStore } from "../../adapters/sqlite/store.t
 import type { SavedState } from "../../core/protocol/durable.ts";
 import { savedHistory } from "../../core/rooms/policy/publish.ts";
 import { savedBase, withFormerBase } from "../../core/rooms/policy/stacks-base.ts";
-import { keptPages } from "../../core/rooms/restore/kept-removals.ts";
+import { keptPages } from "../../adapters/backup/kept-removals.ts";
 import type { Verifier } from "../../core/wire/signatures.ts";
 import { DamagedSetting } from "../../core/kernel/stored-settings.ts";
 

@@ -17,7 +17,7 @@ import { wallText } from "../../../core/kernel/time.ts";
 import type { SavedState, Write } from "../../../core/protocol/durable.ts";
 import { savedPages } from "../../../core/protocol/removals.ts";
 import { RemovalLog } from "../../../core/rooms/envoys/removals/removal-log.ts";
-import { keptRemovals } from "../../../core/rooms/restore/kept-removals.ts";
+import { keptRemovals } from "../../../adapters/backup/kept-removals.ts";
 import { failedWrite } from "../../../core/rooms/storage.ts";
 import type { BoltId } from "../../../core/kernel/id.ts";
 import { drawSecret } from "../../admin-api/access/access-tokens.ts";

@@ -26,6 +26,7 @@ const answers: Answers = (verb) => {
   if (verb === "status") return statusAnswer(standingBy);
   // A journal is followed, so an entry that came with every answer would be printed every time.
   if (verb === "events" || verb === "audit-log") return { ...sampleAnswer(verb), entries: [] };
+  if (verb === "pauses") return { ...sampleAnswer(verb), more: 0 };
   return sampleAnswer(verb);
 };
 

@@ -2,11 +2,11 @@
  * What a restore takes over from the database that it replaces, so that it lets nobody back in (BK-106). Both the removal
  * log and the roster are sets that only grow, so these writes add what a peer would have sent.
  */
-import type { RemovalPage } from "../../fleet-model/removal-page.ts";
-import type { SavedState, Write } from "../../protocol/durable.ts";
-import { pageSetting, savedPages } from "../../protocol/removals.ts";
-import type { SignedRow } from "../../roster/row.ts";
-import { RemovalLog } from "../envoys/removals/removal-log.ts";
+import type { RemovalPage } from "../../core/fleet-model/removal-page.ts";
+import type { SavedState, Write } from "../../core/protocol/durable.ts";
+import { pageSetting, savedPages } from "../../core/protocol/removals.ts";
+import type { SignedRow } from "../../core/roster/row.ts";
+import { RemovalLog } from "../../core/rooms/envoys/removals/removal-log.ts";
 
 /** The rows that end a member, an invite or a recovery key. */
 const endingKinds: ReadonlySet<SignedRow["message"]["body"]["kind"]> = new Set([
