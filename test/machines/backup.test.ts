@@ -92,14 +92,14 @@ async function runsOf(at: TrialServer, cursor: string | null = null): Promise<st
   return next === null ? page : [...page, ...(await runsOf(at, next))];
 }
 
-async function publish(at: TrialServer, text: string): Promise<void> {
+async function publish(at: TrialServer, text: string, exitCode = 0): Promise<void> {
   const stacks = join(at.dataDir, "stacks");
   for (const folder of ["files", "configcrates"]) mkdirSync(join(stacks, folder), { recursive: true });
   writeFileSync(join(stacks, "files/motd"), text);
   writeFileSync(join(stacks, "configcrates/a.vgo"), "resources: [{file: /etc/motd, source: files/motd}]\n");
   writeFileSync(join(stacks, "envoys.vgo"), '- {match: "*", crates: [a]}\n');
   const { code, err } = await cli(at, ["config", "publish", "--yes", "--force"]);
-  expect(code, err).toBe(0);
+  expect(code, err).toBe(exitCode);
 }
 
 test("BK-2 a bolt backed up under 200 runs a second comes back with all it had acknowledged", async () => {
@@ -111,14 +111,15 @@ test("BK-2 a bolt backed up under 200 runs a second comes back with all it had a
   expectRefused(await backup("restore one", join(tempFolder(), "server.yaml")), "ORIGINAL_RUNNING", 6);
   await east.end("SIGKILL");
   rmSync(east.folder, { recursive: true });
-  await publish(west, "while east was lost");
+  await publish(west, "while east was lost", 3);
 
   expect(await done("restore one")).toMatchObject({ envoys: agentCount, keptIn: null, needsLicense: false });
   east.start([], programs.vigosrv);
   await east.ready();
   const kept = new Set(await runsOf(east));
   expect(before.filter((run) => !kept.has(run))).toEqual([]);
-  expect(JSON.stringify(await client.ask("audit-log", {}))).toContain("backup-create");
+  expect(await client.ask("whoami", {})).toMatchObject({ refusal: { code: "UNAUTHORISED" } });
+  expect(JSON.stringify(await east.ask("audit-log", {}))).toContain("backup-create");
   await expect.poll(() => seeEachOther([east, west]), longWait).toBe(true);
   await expect.poll(() => existsSync(join(east.dataDir, ".live/files/motd")), longWait).toBe(true);
   expect((await cli(west, ["spanner", "status"])).out).not.toMatch(/forked|duplicate/u);
