@@ -84,7 +84,8 @@ function validityOf(from: Viewpoint, order: SentRequest, token: SignedEnrollment
   const { genesis, issuer, pattern, expiresMs } = token.message;
   const id = enrollmentTokenId(token);
   const withdrawals = ordersOf(scene).filter((sent) => {
-    const { request } = sent;
+    const { request, answer } = sent;
+    if (answer?.type === "made-in-future") return answer.made.some((one) => one.id === id);
     return bans(sent, pattern) || (request.type === "token-revoke" && id.startsWith(request.token.toLowerCase()));
   });
   // The status of a standalone server names no spanner.

@@ -40,6 +40,7 @@ export class TokensShown {
   }
 
   onAnswer({ to }: SentRequest, answer: AdminAnswer): void {
+    if (answer.type === "made-in-future") this.#unconfirmed.push(...answer.made.map(({ id }) => id));
     if (answer.type === "token-revoked" && !answer.dryRun && answer.token.issuer === to.id)
       this.#revoked.add(answer.token.id);
   }
