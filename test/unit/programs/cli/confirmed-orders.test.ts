@@ -81,7 +81,8 @@ test.each(Object.entries(table))("CL-110 %s has its exit code at each place", as
     runs.map(({ err }) => err).join(""),
   ).toEqual(codes);
   for (const { code, out, err } of runs.filter((run) => run.code === 0 || run.code === 3)) {
-    const names = JSON.parse(out).unconfirmed?.map(({ name }: { name: string }) => name) ?? [];
+    const { unconfirmed = [] } = JSON.parse(out) as { unconfirmed?: { name: string }[] };
+    const names = unconfirmed.map(({ name }) => name);
     expect([names.includes("c"), /_UNCONFIRMED/u.test(err)]).toEqual([code === 3, code === 3]);
   }
 });

@@ -291,6 +291,7 @@ test("every bolt pushes the machines that a rollback changes; none without a pus
 test("a bolt that hears of a rollback only with a later version pushes all the same", () => {
   const { harness, east, west } = spanner();
   checkIn(west, "web2");
+  harness.run(3_000);
   west.crash();
   // It would serve a rollback to a version that it holds at once.
   for (const says of ["fine", "worse"]) publish(east, saying(says));
