@@ -10,5 +10,5 @@ steps:
   - {at: 39s, fault: delay, to: b1, by: 20s..20s, until: 47s}
   - {at: 40s, do: publish, on: b1, says: two}
   - {at: 46s, fault: lose-disk, bolt: b1, until: 50s}
-  - {at: 60s, do: publish, on: b3, says: three, plan: {waves: [{canaries: 1}, rest], bake: 10m}}
+  - {at: 60s, do: publish, on: b3, says: three, plan: {waves: [{canaries: 1}, rest], bake: 10m}, despite: BOLT_CUT_OFF}
   - {at: 90s, do: repair}

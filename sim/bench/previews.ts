@@ -26,7 +26,14 @@ export function benchPreviews(report: Report, { envoys }: { envoys: number }): v
   const live = versionWith("before");
   const { policy } = versionWith("after");
   function* machines(): Sliced<unknown> {
-    const counted = yield* machinesOf({ census: undefined, bolts, oldAgents: new Map(), policy: live, rollout: null });
+    const counted = yield* machinesOf({
+      census: undefined,
+      bolts,
+      oldAgents: new Map(),
+      ahead: { machines: [], versions: [] },
+      policy: live,
+      rollout: null,
+    });
     return yield* machinesReport(counted, policy);
   }
   measure(report, "preview_machines", machines());

@@ -119,7 +119,15 @@ export function caseText(stage: Stage, one: Case, { settleUs, expect, pathOf }: 
         : step,
     ),
     { at: time(baseUs), do: "publish", on, ...live },
-    { at: time(publishUs), do: "publish", on, stacks: pathOf(stage.stacks), staged, harm },
+    {
+      at: time(publishUs),
+      do: "publish",
+      on,
+      stacks: pathOf(stage.stacks),
+      staged,
+      harm,
+      ...(cut?.when === "before" && { despite: "BOLT_CUT_OFF" }),
+    },
     ...(cut === null ? [] : [{ at: time(cutUs), fault: "isolate", bolts: cut.bolt }]),
   ];
   const name = `rehearsal: ${caseName(one)}`.slice(0, 100);

@@ -24,6 +24,7 @@ export const stagingFields = {
   staged: z.boolean().optional().describe("As --staged: without a plan it takes canaries, 10%, 50% and the rest."),
   now: z.boolean().optional().describe("As --now: all machines get it at once, whatever its plan says."),
   leave_behind: z.boolean().optional().describe("As --leave-behind: also if bolts are too old to read it."),
+  despite: z.enum(["BOLT_CUT_OFF", "MACHINES_AHEAD"]).optional().describe("As --despite: the refusal to waive."),
 };
 
 type Staging = z.output<z.ZodObject<typeof stagingFields>>;
@@ -33,9 +34,13 @@ export function planned(policy: Policy, { plan }: Staging): Policy {
   return plan === undefined ? policy : { ...policy, plan };
 }
 
-export function stagingOf(step: Staging): Pick<PublishOptions, "staging" | "leaveBehind"> {
+export function stagingOf(step: Staging): Pick<PublishOptions, "staging" | "leaveBehind" | "despite"> {
   const staging = step.now === true ? "now" : step.staged === true ? "staged" : undefined;
-  return { ...(staging && { staging }), ...(step.leave_behind === true && { leaveBehind: true }) };
+  return {
+    ...(staging && { staging }),
+    ...(step.leave_behind === true && { leaveBehind: true }),
+    ...(step.despite && { despite: [step.despite] }),
+  };
 }
 
 /** The file of the step's plan, by its path below stacks/. */

@@ -18,6 +18,11 @@ const leftOut = [
   "roster/new-key-cuts-off-a-leave.yaml",
   "policy/rivals-until-the-next-publish.yaml",
   "standby/promoted-while-behind.yaml",
+  // These publish in waves at a bolt that is cut off, which now takes `despite`.
+  "found/rollouts/a-bolt-restarts-while-it-waits-for-one-that-has-come-back-to-a-rollout.yaml",
+  "found/rollouts/a-bolt-restarts-while-one-that-has-come-back-to-a-rollout-is-cut-off.yaml",
+  "found/rollouts/a-bolt-that-has-come-back-to-a-rollout-",
+  "found/rollouts/a-machine-that-took-a-version-back-gets-the-fix-first.yaml",
 ];
 
 test("RL-7 the scenarios of the last release still pass", longTest, async () => {

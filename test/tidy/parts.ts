@@ -12,7 +12,17 @@ const folder = "src/core/rooms";
 export const parts = {
   spanner: ["membership", "gossip", "journal"],
   fleet: ["envoys", "query", "license", "newcomers", "former-names.ts"],
-  policy: ["delivery", "policy", "rollouts", "pauses", "upgrades", "policy-world.ts", "rollout-acts.ts", "stamps.ts"],
+  policy: [
+    "delivery",
+    "policy",
+    "rollouts",
+    "pauses",
+    "upgrades",
+    "cut-off.ts",
+    "policy-world.ts",
+    "rollout-acts.ts",
+    "stamps.ts",
+  ],
   "whole bolt": ["status", "restore", "confirmation"],
 } as const;
 

@@ -12,7 +12,7 @@ steps:
   - {at: 57s265ms, do: publish-crates, on: b5, says: ports, lines: [{match: web3.b5.example.com, port: 8002, crates: [web]}, {match: web3.b2.example.com, port: 8002, crates: [web]}, {match: web1.b2.example.com, port: 8002, crates: [web]}, {match: "*", port: 8002, crates: [web]}], edition: 2, plan: {waves: [{canaries: 1}, {match: [web2.*]}, {share: 10%}, rest], tolerate: 1}, harm: {does: restarts, resource: file /etc/site.conf, contains: listen 8002;, after: 0s, envoys: "*"}, leave_behind: true}
   - {at: 1m19s725ms, fault: swizzle, bolts: [b1, b2, b3, b4, b5], until: 2m30s119ms}
   - {at: 1m28s99ms, fault: flood, bolt: b4, rows: 300}
-  - {at: 1m32s974ms, do: publish-crates, on: b2, says: at 1m32s974ms, lines: [{match: web1.b1.example.com, crates: [assets, accounts, web, base], port: 82}, {match: "*.b5.example.com", crates: [web, tools, accounts], port: 81}, {match: web2.*, crates: [accounts, assets], port: 82}, {match: "*", crates: [assets, db, web, base]}], without: [cron backup], edition: 0, dry_run: first}
+  - {at: 1m32s974ms, do: publish-crates, on: b2, says: at 1m32s974ms, lines: [{match: web1.b1.example.com, crates: [assets, accounts, web, base], port: 82}, {match: "*.b5.example.com", crates: [web, tools, accounts], port: 81}, {match: web2.*, crates: [accounts, assets], port: 82}, {match: "*", crates: [assets, db, web, base]}], without: [cron backup], edition: 0, dry_run: first, now: true}
   - {at: 1m35s68ms, fault: clone, bolt: b1, as: clone-95068}
   - {at: 1m57s752ms, do: pin, on: b1, hostname: web1.b1.example.com, to: b3}
   - {at: 1m57s752ms, do: pin, on: b1, hostname: web2.b1.example.com, to: b4, dry_run: first}

@@ -13,7 +13,7 @@ steps:
   - {at: 1m23s853ms, do: publish-crates, on: b3, says: ports, lines: [{match: web1.b1.example.com, port: 8002, crates: [web]}, {match: db1.b1.example.com, port: 8002, crates: [web]}, {match: web1.b4.example.com, port: 8002, crates: [web]}, {match: "*", port: 8002, crates: [web]}], edition: 2, plan: {waves: [{match: [web1.*]}, {share: 25%, bake: 32s}, rest]}, dry_run: first}
   - {at: 1m51s214ms, do: pin-authors, envoys: "*"}
   - {at: 2m19s2ms, fault: pause, bolt: b1, until: 2m53s902ms}
-  - {at: 2m51s518ms, do: publish-crates, on: b4, says: ports, lines: [{match: web1.b1.example.com, port: 8001, crates: [web]}, {match: db1.b1.example.com, port: 8001, crates: [web]}, {match: web1.b4.example.com, port: 8001, crates: [web]}, {match: "*", port: 8001, crates: [web]}], edition: 1, dry_run: first}
+  - {at: 2m51s518ms, do: publish-crates, on: b4, says: ports, lines: [{match: web1.b1.example.com, port: 8001, crates: [web]}, {match: db1.b1.example.com, port: 8001, crates: [web]}, {match: web1.b4.example.com, port: 8001, crates: [web]}, {match: "*", port: 8001, crates: [web]}], edition: 1, dry_run: first, now: true}
   - {at: 2m58s104ms, do: freeze, on: b1, pattern: "*.b1.example.com", dry_run: first}
   - {at: 4m46s, do: repair, activate: false}
   - {at: 5m1s, do: repair, activate: false}

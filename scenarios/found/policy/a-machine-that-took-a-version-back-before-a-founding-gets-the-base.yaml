@@ -11,11 +11,11 @@ steps:
   - {at: 1m50s827ms, do: grow, bolt: b1}
   - {at: 1m51s327ms, do: found, on: b1}
   - {at: 1m52s327ms, do: admit, bolts: b2, by: b1}
-  - {at: 3m15s, do: publish-crates, on: b1, says: ports, lines: [{match: web6.b1.example.com, port: 8003, crates: [web]}, {match: web1.b1.example.com, port: 8003, crates: [web]}, {match: "*", port: 8003, crates: [web]}], edition: 3}
+  - {at: 3m15s, do: publish-crates, on: b1, says: ports, lines: [{match: web6.b1.example.com, port: 8003, crates: [web]}, {match: web1.b1.example.com, port: 8003, crates: [web]}, {match: "*", port: 8003, crates: [web]}], edition: 3, now: true}
   - {at: 3m45s, fault: agent-crash, envoys: "*", until: 4m14s947ms}
   - {at: 3m45s, do: publish-crates, on: b2, says: ports, lines: [{match: web6.b1.example.com, port: 8004, crates: [web]}, {match: web1.b1.example.com, port: 8004, crates: [web]}, {match: "*", port: 8004, crates: [web]}], edition: 4, plan: {waves: [{canaries: 1}, rest]}}
   - {at: 4m54s947ms, do: rollout-status, on: b1}
-  - {at: 4m54s947ms, do: publish-crates, on: b2, says: ports, lines: [{match: web6.b1.example.com, port: 8005, crates: [web]}, {match: web1.b1.example.com, port: 8005, crates: [web]}, {match: "*", port: 8005, crates: [web]}], edition: 5}
+  - {at: 4m54s947ms, do: publish-crates, on: b2, says: ports, lines: [{match: web6.b1.example.com, port: 8005, crates: [web]}, {match: web1.b1.example.com, port: 8005, crates: [web]}, {match: "*", port: 8005, crates: [web]}], edition: 5, now: true}
   - {at: 5m4s947ms, do: publish-crates, on: b1, says: ports, lines: [{match: web6.b1.example.com, port: 8006, crates: [web]}, {match: web1.b1.example.com, port: 8006, crates: [web]}, {match: "*", port: 8006, crates: [web]}], edition: 6, plan: {waves: [{match: [web1.b1.example.com]}, rest]}, now: true}
   - {at: 5m24s947ms, do: publish-crates, on: b1, says: ports, lines: [{match: web6.b1.example.com, port: 8006, crates: [web]}, {match: web1.b1.example.com, port: 8007, crates: [web]}, {match: "*", port: 8006, crates: [web]}], edition: 7, plan: {waves: [rest]}}
   - {at: 5m34s947ms, fault: partition, groups: [[b2], [b1, b3, b4]], until: 6m5s588ms}

@@ -9,7 +9,7 @@ steps:
   - {at: 11s, do: enroll, on: b2, envoys: 4, hostname: "db{n}.b2.example.com"}
   - {at: 20s, do: publish, on: b1, says: old}
   - {at: 40s, fault: crash, bolt: b2, until: 80s}
-  - {at: 70s, do: publish, on: b1, says: new, plan: {waves: [{match: ["web*.b1.example.com"]}, {rest: true, bake: 30m}]}}
+  - {at: 70s, do: publish, on: b1, says: new, plan: {waves: [{match: ["web*.b1.example.com"]}, {rest: true, bake: 30m}]}, despite: BOLT_CUT_OFF}
   - {at: 200s, fault: partition, groups: [[b1], [b2]], until: 260s}
   - {at: 201s, fault: restart, bolt: b1}
 expect:

@@ -13,6 +13,6 @@ steps:
   - {at: 36s, fault: resource-fails, envoys: web1.b1.example.com, resource: file /etc/scenario, until: 2m12s}
   - {at: 1m, do: publish-crates, on: b3, says: at 1m, lines: [], without: [service nginx, package curl, "symlink /opt/port-{{ port }}"], edition: 2}
   - {at: 1m, do: publish-crates, lines: [{match: "*", crates: [web, checks]}], on: b2, says: in the cloud at 1m, plan: {waves: [{match: [app-*]}, rest]}, harm: {does: gets-replaced, after: 20s, signs_off: true, machines: 25%}}
-  - {at: 2m12s, do: publish-crates, lines: [{match: "*", crates: [web, checks]}], on: b2, says: before the cloud}
+  - {at: 2m12s, do: publish-crates, lines: [{match: "*", crates: [web, checks]}], on: b2, says: before the cloud, now: true}
 expect:
   - {at: 19s, expect: {noted: joined}}

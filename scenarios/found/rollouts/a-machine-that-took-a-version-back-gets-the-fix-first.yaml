@@ -12,7 +12,7 @@ steps:
   - {at: 75s, do: publish, on: b2, says: bad, harm: {does: cuts-off, after: 15s},
      plan: {waves: [{match: [web1.*]}, rest], bake: 10s, guard: 5s}}
   - {at: 133s, fault: power-cut, bolt: b2, until: 170s}
-  - {at: 165s, do: publish, on: b1, says: fix, plan: {waves: [{match: [web1.*]}, rest], bake: 10s, guard: 5s}}
+  - {at: 165s, do: publish, on: b1, says: fix, plan: {waves: [{match: [web1.*]}, rest], bake: 10s, guard: 5s}, despite: BOLT_CUT_OFF}
 expect:
   - {at: 130s, expect: {on: b1, rollout: halted}}
   - {finally: {envoy: web1.b2.example.com, applied: fix}}

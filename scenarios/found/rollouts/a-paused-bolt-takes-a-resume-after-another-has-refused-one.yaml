@@ -13,7 +13,7 @@ steps:
   - {at: 1m2ms, do: take-out, on: b2, envoy: web2.b1.example.com, replace: true, by_key: false}
   - {at: 1m7s16ms, do: enroll-with, enrollment_token: t4x60002, hostname: web2.b1.example.com, via: b4, reinstalled: true}
   - {at: 1m29s353ms, fault: pause, bolt: b4, until: 2m13s732ms}
-  - {at: 1m48s427ms, do: publish-crates, on: b3, says: ports, lines: [{match: web1.b3.example.com, port: 8001, crates: [web]}, {match: web1.b1.example.com, port: 8001, crates: [web]}, {match: web2.b1.example.com, port: 8001, crates: [web]}, {match: "*", port: 8001, crates: [web, assets]}], edition: 1}
+  - {at: 1m48s427ms, do: publish-crates, on: b3, says: ports, lines: [{match: web1.b3.example.com, port: 8001, crates: [web]}, {match: web1.b1.example.com, port: 8001, crates: [web]}, {match: web2.b1.example.com, port: 8001, crates: [web]}, {match: "*", port: 8001, crates: [web, assets]}], edition: 1, now: true}
   - {at: 1m53s569ms, do: rollout-halt, on: b2}
   - {at: 1m53s572ms, do: rollout-resume, on: b4}
   - {at: 1m53s575ms, do: rollout-status, on: b3}

@@ -11,7 +11,7 @@ steps:
   - {at: 31s, do: enroll, on: b1, envoys: 1, hostname: "db{n}.b1.example.com", beside: b2}
   - {at: 1m15s, do: publish-crates, on: b2, says: ports, lines: [{match: web1.b1.example.com, port: 8003, crates: [web, checks]}, {match: db1.b1.example.com, port: 8003, crates: [web, checks]}, {match: "*", port: 8003, crates: [web, checks]}], edition: 3, plan: {waves: [{match: [web1.*]}, rest], bake: 1m, guard: 15s}, dry_run: first}
   - {at: 1m25s, do: publish-crates, on: b2, says: ports, lines: [{match: web1.b1.example.com, port: 8004, crates: [web, checks]}, {match: db1.b1.example.com, port: 8004, crates: [web, checks]}, {match: "*", port: 8004, crates: [web, checks]}], edition: 4, plan: {waves: [{match: [web1.*]}, rest], bake: 1m, guard: 15s}}
-  - {at: 2m16s, do: publish-crates, on: b1, says: ports, lines: [{match: web1.b1.example.com, port: 8005, crates: [web, checks]}, {match: db1.b1.example.com, port: 8005, crates: [web, checks]}, {match: "*", port: 8005, crates: [web, checks]}], edition: 5}
+  - {at: 2m16s, do: publish-crates, on: b1, says: ports, lines: [{match: web1.b1.example.com, port: 8005, crates: [web, checks]}, {match: db1.b1.example.com, port: 8005, crates: [web, checks]}, {match: "*", port: 8005, crates: [web, checks]}], edition: 5, now: true}
   - {at: 2m31s, do: publish-crates, on: b2, says: ports, lines: [{match: web1.b1.example.com, port: 8006, crates: [web, checks]}, {match: db1.b1.example.com, port: 8006, crates: [web, checks]}, {match: "*", port: 8006, crates: [web, checks]}], edition: 6, plan: {waves: [{canaries: 1}, rest], bake: 1m, guard: 5s}}
   - {at: 2m50s693ms, fault: agent-restart, envoys: "*"}
   - {at: 2m51s, fault: crash, bolt: b2, until: 3m26s695ms}

@@ -24,10 +24,10 @@ steps:
   - {at: 1m41s1ms, fault: power-cut, bolt: clone-71300}
   - {at: 1m41s1ms, fault: power-cut, bolt: thief-91379}
   - {at: 2m11s, do: remove, on: b2, bolt: b3, recovery: true, cut: thief-91379}
-  - {at: 3m46s, do: publish-crates, on: b2, says: ports, lines: [{match: web1.b2.example.com, port: 8002, crates: [web]}, {match: web1.b3.example.com, port: 8002, crates: [web]}, {match: "*", port: 8002, crates: [web]}], edition: 2}
+  - {at: 3m46s, do: publish-crates, on: b2, says: ports, lines: [{match: web1.b2.example.com, port: 8002, crates: [web]}, {match: web1.b3.example.com, port: 8002, crates: [web]}, {match: "*", port: 8002, crates: [web]}], edition: 2, now: true}
   - {at: 4m26s, fault: keep-image, bolt: b2, as: before-226000}
   - {at: 4m26s, fault: isolate, bolts: b2, until: 4m50s800ms}
-  - {at: 4m34s, do: publish-crates, on: b2, says: ports, lines: [{match: web1.b2.example.com, port: 8003, crates: [web]}, {match: web1.b3.example.com, port: 8003, crates: [web]}, {match: "*", port: 8003, crates: [web]}], edition: 3, plan: {waves: [rest]}}
+  - {at: 4m34s, do: publish-crates, on: b2, says: ports, lines: [{match: web1.b2.example.com, port: 8003, crates: [web]}, {match: web1.b3.example.com, port: 8003, crates: [web]}, {match: "*", port: 8003, crates: [web]}], edition: 3, plan: {waves: [rest]}, despite: BOLT_CUT_OFF}
   - {at: 4m50s, fault: old-image, bolt: b2, image: before-226000}
   - {at: 5m30s, do: publish-crates, on: b2, says: ports, lines: [{match: web1.b2.example.com, port: 8004, crates: [web]}, {match: web1.b3.example.com, port: 8004, crates: [web]}, {match: "*", port: 8004, crates: [web]}], edition: 4, plan: {waves: [{match: [web1.b2.example.com]}, rest]}}
   - {at: 6m34s, do: rollout-status, on: b2}

@@ -17,7 +17,7 @@ steps:
   - {at: 66s, do: remove, on: b1, bolt: b3, recovery: true, cut: before}
   - {at: 68s, fault: partition, groups: [[b1], [b2]], until: 200s}
   - {at: 70s, do: rollout-halt, on: b2}
-  - {at: 90s, do: rollout-skip, on: b1, bolt: b2}
+  - {at: 90s, do: rollout-skip, on: b1, bolt: b2, despite: BOLT_CUT_OFF}
   - {at: 230s, do: enroll, on: b1, envoys: 3, hostname: "new{n}.b1.example.com"}
   - {at: 5m, do: publish-crates, on: b1, says: third, lines: [{match: "*", port: 8003, crates: [web]}]}
 expect:

@@ -96,7 +96,9 @@ const giverLost: Story = (stage) => {
     [diesMs, { fault: "power-cut", bolt: home, until: momentText(deadMs + when(10, 15) - when(0)) }],
     [
       deadMs,
-      random.percent(80) ? (fence ?? { do: "takeover", on, bolt: home }) : { do: "rollout-skip", on, bolt: home },
+      random.percent(80)
+        ? (fence ?? { do: "takeover", on, bolt: home })
+        : { do: "rollout-skip", on, bolt: home, despite: "BOLT_CUT_OFF" },
     ],
   ];
 };
@@ -325,7 +327,7 @@ const receiverLost: Story = ({ first, home, other, publish, when }) => {
     [when(0), publish],
     [when(0.3, 1), { do: "reassign", on: home, envoy: first, from: home, to: bolt }],
     [when(2, 3), { fault: "power-cut", bolt, until: momentText(when(14, 18)) }],
-    [when(6), { do: "rollout-skip", on: home, bolt }],
+    [when(6), { do: "rollout-skip", on: home, bolt, despite: "BOLT_CUT_OFF" }],
   ];
 };
 

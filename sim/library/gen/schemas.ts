@@ -488,6 +488,7 @@ export type Step = {
       /** As --staged: without a plan it takes canaries, 10%, 50% and the rest. */ readonly staged?: boolean;
       /** As --now: all machines get it at once, whatever its plan says. */ readonly now?: boolean;
       /** As --leave-behind: also if bolts are too old to read it. */ readonly leave_behind?: boolean;
+      /** As --despite: the refusal to waive. */ readonly despite?: "BOLT_CUT_OFF" | "MACHINES_AHEAD";
     }
   | {
       /** An old version of the policy is published again, and pushed. */ readonly do: "rollback";
@@ -550,6 +551,7 @@ export type Step = {
       /** As --staged: without a plan it takes canaries, 10%, 50% and the rest. */ readonly staged?: boolean;
       /** As --now: all machines get it at once, whatever its plan says. */ readonly now?: boolean;
       /** As --leave-behind: also if bolts are too old to read it. */ readonly leave_behind?: boolean;
+      /** As --despite: the refusal to waive. */ readonly despite?: "BOLT_CUT_OFF" | "MACHINES_AHEAD";
     }
   | {
       /** An operator reads the history, and rolls back by some versions. That is signed if authors are on there. */ readonly do: "roll-back-by";
@@ -622,6 +624,7 @@ export type Step = {
       /** An operator has the rollout go on without a bolt. */ readonly do: "rollout-skip";
       /** The bolt that gets the request. */ readonly on: string;
       /** The bolt that nobody is to wait for. */ readonly bolt: string;
+      /** As --despite: the refusal to waive. */ readonly despite?: "BOLT_CUT_OFF";
     }
   | {
       /** An operator rolls back to the base of the rollout. That is signed if authors are on there. */ readonly do: "rollout-abort";
@@ -1888,6 +1891,7 @@ export type Status = {
       /** The first failure of the first machine, or the operator's reason; may be empty. */ readonly detail: string;
     }>;
     /** The first bolts that have to pass the wave, and cannot be reached or do not report this version. */ readonly heldBy: ReadonlyArray<string>;
+    /** Set while this bolt would refuse a skip or a staged publish with BOLT_CUT_OFF. */ readonly isCutOff?: boolean;
     /** Canaries that cannot test the version. A new publish chooses others. */ readonly unfitCanaries: ReadonlyArray<string>;
     /** The freezes that came after the publish, while it waits for them. */ readonly frozenBy?: ReadonlyArray<string>;
     /** Up to ten other bolts on which a freeze holds the rollout. That freeze need not be in frozenBy. */ readonly frozenOn?: ReadonlyArray<string>;

@@ -12,6 +12,8 @@ export interface Delivery {
   readonly isLate: boolean;
   /** Set if it was the candidate's: the name and number of that version, and the wave that the bolt showed as open. */
   readonly staged: { readonly key: string; readonly version: number; readonly turn: number } | null;
+  /** The name of the finished version, if the catalog is of that and came with a guard. */
+  readonly guardedAfter: string | null;
 }
 
 export class RunSeries {

@@ -192,11 +192,12 @@ export class Guards implements Judge {
       ["new", "applied", "proven"].includes(envoy.work?.guard?.phase ?? "") &&
       envoy.work?.policy?.catalog?.fingerprint === fingerprint;
     watched.isChanging = counts.changed > 0 && isWatched && !watched.isUnhealthy;
-    const key = machine.runSeries.at(-1)?.delivery?.staged?.key;
+    const { staged, guardedAfter = null } = machine.runSeries.at(-1)?.delivery ?? {};
+    const key = staged?.key ?? guardedAfter ?? undefined;
     const rollout = key === undefined ? undefined : this.#rollouts.all().find(({ served }) => keyOf(served) === key);
     if (
       rollout === undefined ||
-      rollout.changes(machine) === false ||
+      (rollout.changes(machine) === false && guardedAfter === null) ||
       (rollout.isFirstBoot(machine) && spell === null)
     ) {
       watched.spell = null;

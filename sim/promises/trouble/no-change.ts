@@ -226,6 +226,7 @@ export function differenceOf(dry: AdminAnswer, real: AdminAnswer): string | null
   // The dry run of a publish shows in its preview what a folder lacks or has of a halted version. Either is refused.
   const elsewhere = dry.type === "published" ? dry.preview?.elsewhere : undefined;
   if (elsewhere && wordOf(real) === (elsewhere.halted ? "ROLLOUT_UNDECIDED" : "STACKS_BEHIND")) return null;
+  if (dry.type === "published" && dry.preview?.refusal?.code === wordOf(real)) return null;
   // A removal for a key that signs elsewhere is only drafted; its dry run shows the removal.
   if (dry.type === "removed" && real.type === "removal-draft") return null;
   if (wordOf(dry) !== wordOf(real)) return `${wordOf(real)} after ${wordOf(dry)}`;

@@ -82,6 +82,7 @@ export const policySteps = [
           staged: step.staged,
           now: step.now,
           "leave-behind": step.leave_behind,
+          despite: step.despite,
         }),
         stacks: {
           ...(folder === null ? { ...stacksContaining(says, sized), ...Object.fromEntries(files) } : stacksOf(folder)),

@@ -1,6 +1,7 @@
 /** The steps of scenario files that watch a rollout, and give its orders. */
 import { z } from "zod";
 import { unsigned } from "../../../src/core/policy/codec.ts";
+import type { Override } from "../../../src/core/protocol/overrides.ts";
 import type { RolloutRequest, RolloutStatus } from "../../../src/core/protocol/rollouts.ts";
 import { fetchPolicy, listInForce, released, sendSigned } from "../author.ts";
 import { name } from "../fields.ts";
@@ -43,11 +44,18 @@ export const rolloutSteps = [
   }),
   stepKind("rollout-skip", {
     about: "An operator has the rollout go on without a bolt.",
-    fields: { on, bolt: name("The bolt that nobody is to wait for.") },
+    fields: {
+      on,
+      bolt: name("The bolt that nobody is to wait for."),
+      despite: z.literal("BOLT_CUT_OFF").optional().describe("As --despite: the refusal to waive."),
+    },
     answers: ["rollout-ordered"],
     play: (step, operator) => {
       const bolt = operator.keyOf(step.bolt);
-      operator.give(step.on, step.id, { request: skip(bolt), command: typed("rollout skip", {}, bolt) });
+      operator.give(step.on, step.id, {
+        request: skip(bolt, step.despite),
+        command: typed("rollout skip", { despite: step.despite }, bolt),
+      });
     },
   }),
   stepKind("rollout-abort", {
@@ -74,13 +82,14 @@ export const rolloutSteps = [
           return step.halted === "resume" ? simulator.ask(step.on, step.id, resume()) : abortAt(step, simulator);
         if (status.unfitCanaries.length > 0) return publishAgain(step, null, simulator);
         for (const bolt of simulator.world.processes)
-          if (status.heldBy.includes(bolt.name) && !bolt.isUp()) simulator.ask(step.on, step.id, skip(bolt.id));
+          if (status.heldBy.includes(bolt.name) && !bolt.isUp())
+            simulator.ask(step.on, step.id, skip(bolt.id, "BOLT_CUT_OFF"));
       }),
   }),
 ] as const;
 
-function skip(bolt: string): RolloutRequest {
-  return { type: "rollout-skip", bolt, dryRun: false };
+function skip(bolt: string, waived?: Override): RolloutRequest {
+  return { type: "rollout-skip", bolt, dryRun: false, ...(waived && { despite: [waived] }) };
 }
 
 function readStatus({ on: bolt, id }: Place, simulator: Simulator, then: (status: RolloutStatus) => void): void {

@@ -94,6 +94,10 @@ const brief = {
   heldBy: strings.describe(
     "The first bolts that have to pass the wave, and cannot be reached or do not report this version.",
   ),
+  isCutOff: z
+    .boolean()
+    .exactOptional()
+    .describe("Set while this bolt would refuse a skip or a staged publish with BOLT_CUT_OFF."),
   unfitCanaries: strings.describe("Canaries that cannot test the version. A new publish chooses others."),
   frozenBy: strings.exactOptional().describe("The freezes that came after the publish, while it waits for them."),
   frozenOn: strings

@@ -121,6 +121,8 @@ interface Hold {
   readonly of: (rollout: RolloutBriefJson) => readonly string[] | undefined;
   readonly says: (names: readonly string[]) => string;
   readonly next: (first: string) => string;
+  /** The way past it: a skip or a staged publish, which a bolt that is cut off would refuse. */
+  readonly orElse?: (first: string) => string;
 }
 
 /** What can hold a rollout, in the order in which an operator should see to it. */
@@ -128,9 +130,9 @@ const holdKinds: readonly Hold[] = [
   {
     of: ({ frozenBy }) => frozenBy,
     says: (freezes) => `it waits for the end of the freeze ${freezes.join(", ")}`,
-    next: (freeze) =>
-      `run vigocli config unfreeze ${freeze}. ` +
-      "If the version also changes machines that are not frozen, publish again with --staged to continue with those alone",
+    next: (freeze) => `run vigocli config unfreeze ${freeze}`,
+    orElse: () =>
+      ". If the version also changes machines that are not frozen, publish again with --staged to continue with those alone",
   },
   {
     of: ({ frozenOn }) => frozenOn,
@@ -152,7 +154,8 @@ const holdKinds: readonly Hold[] = [
     of: ({ unfitCanaries }) => unfitCanaries,
     says: (all) =>
       `it waits for the canary ${namesText(all.slice(0, 3), all.length)}, which is off, held, gone or unable to tell`,
-    next: () => "start or release that machine, or publish again with --staged, which chooses other canaries",
+    next: () => "start or release that machine",
+    orElse: () => ", or publish again with --staged, which chooses other canaries",
   },
   {
     of: ({ overdue }) => overdue,
@@ -164,16 +167,20 @@ const holdKinds: readonly Hold[] = [
   {
     of: ({ heldBy }) => heldBy,
     says: (bolts) => `it waits for ${bolts.join(", ")}, which cannot be reached or does not report this version`,
-    next: (bolt) =>
-      `check what bolt ${bolt} serves (vigocli config status), and whether this version has harmed it. ` +
-      `To continue without that bolt, run vigocli rollout skip ${bolt}`,
+    next: (bolt) => `check what bolt ${bolt} serves (vigocli config status), and whether this version has harmed it`,
+    orElse: (bolt) => `. To continue without that bolt, run vigocli rollout skip ${bolt}`,
   },
 ];
 
+const cutOffText =
+  "This server cannot reach the bolts of half of the machines or more, so bring those back, or declare them dead";
+
 function holdsOf(rollout: RolloutBriefJson): { readonly says: string; readonly next: string }[] {
-  return holdKinds.flatMap(({ of, says, next }) => {
+  return holdKinds.flatMap(({ of, says, next, orElse }) => {
     const names = of(rollout) ?? [];
-    return names[0] === undefined ? [] : { says: says(names), next: next(names[0]) };
+    if (names[0] === undefined) return [];
+    const more = rollout.isCutOff === true ? `. ${cutOffText}` : (orElse?.(names[0]) ?? "");
+    return { says: says(names), next: next(names[0]) + more };
   });
 }
 
@@ -338,7 +345,8 @@ export function wayBackOf({ base, lacksBase, isFetchingBase }: RolloutBriefJson)
 export function nextStepOf(rollout: RolloutBriefJson): string | null {
   if (rollout.state === "running") return holdsOf(rollout)[0]?.next ?? null;
   if (rollout.state !== "halted") return null;
-  const steps = [wayBackOf(rollout) ?? [], "publish a fix with --staged"].flat();
+  const fix = rollout.isCutOff === true ? "once this server reaches the other bolts" : "with --staged";
+  const steps = [wayBackOf(rollout) ?? [], `publish a fix ${fix}`].flat();
   const wait =
     isHaltedForSilence(rollout) && !rollout.halts.map(haltCauseOf).includes("sign-off")
       ? "wait, because this halt ends by itself once the silent machines are back and healthy. If they stay silent, "

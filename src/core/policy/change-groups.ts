@@ -57,6 +57,8 @@ interface Side {
 /** Machines, and the policy that they have; null before the first. During a rollout there are two of these. */
 export interface Holding {
   readonly policy: Policy | null;
+  /** They have a later version than the live one, whose content is not known. */
+  readonly isAhead?: boolean;
   readonly hostnames: readonly Hostname[];
 }
 
@@ -75,7 +77,7 @@ export function* changingMachinesInSlices(
   let left = comparedMax;
   let isEstimate = false;
   const touched: Move[][] = [];
-  for (const holding of holdings) touched.push(yield* touchedMoves(holding, next));
+  for (const holding of holdings) if (holding.isAhead !== true) touched.push(yield* touchedMoves(holding, next));
   for (const move of touched.flat()) {
     yield;
     const { old, from, to } = move;
@@ -107,6 +109,11 @@ export function* changingMachinesInSlices(
     });
     all.push({ changes, machines, names });
     yield;
+  }
+  for (const { isAhead, hostnames } of holdings) {
+    if (isAhead !== true || hostnames.length === 0) continue;
+    const changes = ["replaced a later version that this server lacks"];
+    all.push({ changes, machines: hostnames.length, names: firstTexts(hostnames, groupLimits.hostnames) });
   }
   all.sort((a, b) => b.machines - a.machines || compareText(a.names[0] ?? "", b.names[0] ?? ""));
   return {

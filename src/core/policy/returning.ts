@@ -19,6 +19,7 @@ import { viewFrom } from "./machine-view.ts";
 import type { Policy, Variables } from "./policy.ts";
 import { resourceId, type FileSource, type Resource } from "./resource.ts";
 import { isNotationName, notationName } from "./variable-value.ts";
+import { lazyMaskOf, shownName } from "./secrecy.ts";
 import { isMadeName } from "./crate-notes.ts";
 
 interface Part {
@@ -83,6 +84,38 @@ export function* returningChanges(
     got === null || editsOf(key, before, after).some((edit) => got.edits.has(edit));
   yield* eachInSlices(returning, (change) => change.keys.some(wasGot) && suspected.push(change));
   return (suspected.length === 0 && got?.isRepeated === true ? returning : suspected).map(({ name }) => name);
+}
+
+/**
+ * The names of the parts that a staged version has changed, and of whose change `next` has anything. Here an edit is no
+ * correction: mending one line of a new crate must not take the others past their waves. The lines of source files are
+ * not read, so one that is edited again counts.
+ */
+export function* carriedChanges(base: Policy | null, staged: Policy, next: Policy): Sliced<string[]> {
+  const kept = base ?? { lines: [], crates: [], sources: [] };
+  const before = yield* partsOf(kept, new Map());
+  const after = yield* partsOf(staged, new Map());
+  const parts = yield* partsOf(next, new Map());
+  const hasWhole = isIn(parts, before, after);
+  const edited = editedSources({ kept, withdrawn: staged, next, live: next });
+  const hasSome = (key: string): boolean => {
+    const part = parts.get(key);
+    if (part === undefined || part.kind === "order") return false;
+    if (part.items.some((one) => typeof one !== "string" && one.kind === "file" && edited.has(one.path))) return true;
+    const was = factsOf(before.get(key));
+    const is = factsOf(after.get(key));
+    const found = factsOf(part);
+    // A line that is still gone counts only if no new one can have taken its place.
+    const isShorter = without(without(was, is), found).length > without(found, was).length;
+    return isShorter || among(without(is, was), found).length > 0;
+  };
+  const mask = lazyMaskOf([kept, staged, next]);
+  const carried: string[] = [];
+  yield* eachInSlices(yield* changedParts(before, after), ([key, part]) => {
+    if (needsResource(part, before.has(key), after.has(key))) return;
+    if (hasWhole({ name: key, keys: [key] }) || hasSome(key)) carried.push(shownName(key, mask));
+  });
+  return carried;
 }
 
 /**

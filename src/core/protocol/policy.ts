@@ -22,6 +22,7 @@ import type { Pin } from "../authors/release.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import type { Rollback } from "../roster/row.ts";
 import type { ChangedText } from "../policy/changed-texts.ts";
+import type { Overriding } from "./overrides.ts";
 import type { PausesBrief } from "./pauses.ts";
 import type { Unconfirmed } from "./confirmation.ts";
 
@@ -233,7 +234,7 @@ export interface DryRunPage extends Omit<DryRunTarget, "bolt"> {
 }
 
 /** How a policy is published. */
-export interface PublishOptions {
+export interface PublishOptions extends Overriding {
   readonly comment: string;
   readonly dryRun: boolean;
   /** Publish although bolts cannot read it. */
@@ -409,6 +410,8 @@ export interface Preview {
   readonly texts: readonly ChangedText[];
   /** A version that the folder may lack; the publish then has to be forced. */
   readonly elsewhere: Elsewhere | null;
+  /** Why else the publish would be refused; left out if it would not. */
+  readonly refusal?: Refusal;
   /** The digests of its files that the bolt does not hold. */
   readonly lacking: readonly string[];
 }
@@ -433,7 +436,7 @@ export function planChanged(why: string): Refusal {
   };
 }
 
-function changeLines(label: string, changes: readonly string[], more: number): string[] {
+export function changeLines(label: string, changes: readonly string[], more: number): string[] {
   return [...changes.map((name) => `${label}: ${name}`), ...(more === 0 ? [] : [`and ${more} more`])];
 }
 

@@ -8,6 +8,7 @@ import type { Refusal } from "../kernel/refusal.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { WaveMachines } from "../policy/plan.ts";
 import type { Trouble } from "../roster/rollout-rows.ts";
+import type { Overriding } from "./overrides.ts";
 import type { RolesOutcome } from "./rollout-roles.ts";
 import type { Unconfirmed } from "./confirmation.ts";
 
@@ -134,6 +135,8 @@ export interface RolloutBrief {
   readonly halts: readonly HaltReport[];
   /** The names of the first bolts that have to pass the wave, and have no stream or serve another version. */
   readonly heldBy: readonly string[];
+  /** Set while this bolt reaches too few machines to take a skip or a publish in waves. */
+  readonly isCutOff?: boolean;
   /** The canaries that hold it because they are unfit. A new publish chooses others. */
   readonly unfitCanaries: readonly Hostname[];
   /** The ids of the freezes that came after the publish, while it waits for their machines; else left out. */
@@ -209,7 +212,7 @@ export type RolloutRequest =
   /** Ends all halts that this bolt knows of, and excuses their machines. Those that refuse the version try it again instead. */
   | ({ readonly type: "rollout-resume" } & RolloutOrder)
   /** Goes on without a bolt, which is named by its name or key. */
-  | ({ readonly type: "rollout-skip"; readonly bolt: string } & RolloutOrder)
+  | ({ readonly type: "rollout-skip"; readonly bolt: string } & RolloutOrder & Overriding)
   /** Rolls back to the base. The answer is `published`. */
   | ({ readonly type: "rollout-abort"; readonly comment: string } & RolloutOrder);
 

@@ -13,8 +13,8 @@ import type { Continuations, RoomContext, World } from "./context.ts";
 
 /** What is ahead of the version that a bolt serves. */
 export interface Ahead {
-  /** Its own machines that hold a later one. */
-  readonly machines: readonly { readonly hostname: Hostname; readonly version: number }[];
+  /** Its own machines that hold a later one, with the fingerprints of their catalogs. */
+  readonly machines: readonly { readonly hostname: Hostname; readonly version: number; readonly fingerprint: string }[];
   /** The later versions that machines of any bolt have shown. */
   readonly versions: readonly HeldVersion[];
 }
@@ -34,6 +34,8 @@ export interface PolicyViews {
   baseLack(): BaseLack | null;
   /** Whether that rollout waits for a freeze, or for one of `unfitCanaries`. A new publish gets past both. */
   isRolloutStuck(): boolean;
+  /** Whether this bolt reaches too few machines for a rollout; see cut-off.ts. */
+  isCutOff(): boolean;
   /** The canaries that cannot show the version to be harmless; `canaryStates` lists the causes. */
   unfitCanaries(): readonly Hostname[];
   /** The acts about versions that this server has published without rows. */

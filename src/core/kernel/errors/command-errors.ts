@@ -134,6 +134,21 @@ export const commandErrors = {
     "A publish or a change of authors would take a halted change to further machines.",
     "correct the change, or vigocli rollout abort, or vigocli rollout resume",
   ],
+  ROLLOUT_UNFINISHED: [
+    "conflict",
+    "A publish without waves would give the changes of an unfinished rollout to all machines at once.",
+    "publish with --staged, or wait for the rollout; or publish with --now",
+  ],
+  BOLT_CUT_OFF: [
+    "conflict",
+    "A bolt takes no skip and no staged publish while half of the machines or more are at bolts that it cannot reach.",
+    "wait for those bolts, or declare them dead; or add --despite BOLT_CUT_OFF",
+  ],
+  VERSION_FAILING: [
+    "failed",
+    "A version without waves is published, and resources that it changed have begun to fail.",
+    "publish a fix, or vigocli config rollback",
+  ],
   RUN_UNKNOWN: ["notFound", "No bolt keeps such a run.", "vigocli runs list"],
   PROVIDER_UNAVAILABLE: ["unanswered", "The identity provider cannot be used.", "try again, or use an access token"],
   SESSION_UNKNOWN: ["notFound", "There is no such session of a browser.", "vigocli web sessions", "shows-next"],
@@ -195,7 +210,11 @@ export const policyErrors = {
     "A file in stacks/ changed while it was published.",
     "publish again when it is complete",
   ],
-  COMMIT_DIVERGED: ["conflict", "A queued commit and the live one are on different branches.", "merge the live commit"],
+  COMMIT_DIVERGED: [
+    "conflict",
+    "The checkout lacks the commit of the live version.",
+    "git pull, or merge the live commit",
+  ],
   COMMIT_NEEDED: [
     "misused",
     "The folder of a queued publish is not a clean git checkout.",
@@ -203,8 +222,8 @@ export const policyErrors = {
   ],
   COMMIT_UNKNOWN: [
     "conflict",
-    "The clone cannot tell whether a queued commit is newer than the live one.",
-    "clone with the full history, and let `git fetch` work in the job",
+    "The clone cannot tell whether it has the commit of the live version.",
+    "let `git fetch` work in the clone",
   ],
   VERSION_OVERTAKEN: [
     "conflict",

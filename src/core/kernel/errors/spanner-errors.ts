@@ -41,8 +41,8 @@ export const membershipErrors = {
   KEY_STILL_GOOD: ["denied", "The key cannot be replaced while it counts in its spanner.", "vigocli spanner leave"],
   MACHINES_AHEAD: [
     "conflict",
-    "The server was restored, and its machines may have a later policy, which a spanner or pair would undo.",
-    "vigocli config publish, or vigocli database accept-loss",
+    "The server was restored, and its machines may have a later policy, which a publish, a spanner or a pair would undo.",
+    "publish the latest policy, or vigocli database accept-loss",
   ],
   NAME_TAKEN: ["conflict", "A member has this name; the invite is still good.", "change spanner.name in server.yaml"],
   NOT_A_MEMBER: [

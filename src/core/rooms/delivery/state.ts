@@ -3,14 +3,16 @@ import type { Paused } from "../../fleet-model/pauses.ts";
 import type { CheckInDetails, Offer, RolloutMachine } from "../../fleet-model/rollout.ts";
 import type { FleetKey } from "../../fleet-model/fleet-row.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
+import type { LivePolicy } from "../../policy/live.ts";
 import type { HeldVersion } from "../../protocol/policy.ts";
+import type { Stage } from "../../roster/rollout-rows.ts";
 import type { PolicyRoomContext, PolicyWorld } from "../policy-world.ts";
 import type { Ledger } from "../envoys/records/ledger.ts";
 import type { ServedEnvoys } from "../envoys/records/presence.ts";
 
 export interface DeliveryState {
-  /** The versions of machines that were ahead of this bolt at their last check-in; see ahead.ts. */
-  readonly ahead: Map<EnvoyId, HeldVersion>;
+  /** The versions and catalogs of machines that were ahead of this bolt at their last check-in; see ahead.ts. */
+  readonly ahead: Map<EnvoyId, { readonly held: HeldVersion; readonly fingerprint: string }>;
   /** The different versions of such machines, as each bolt last told them; this one too. */
   readonly heldVersions: Map<BoltId, readonly HeldVersion[]>;
 }
@@ -32,7 +34,11 @@ export interface Deciders {
     ): Offer;
     isWatched(envoy: EnvoyId): boolean;
   };
-  readonly policy: { withdrawn(world: PolicyWorld): readonly number[] };
+  readonly policy: {
+    withdrawn(world: PolicyWorld): readonly number[];
+    /** The stage by which a served policy went out; undefined if it had no waves. */
+    stageOf(served: LivePolicy, world: PolicyWorld): Stage | undefined;
+  };
 }
 
 export type DeliveryRoom = DeliveryState & Deciders;

@@ -16,6 +16,7 @@ import { changingMachinesInSlices } from "../../policy/change-groups.ts";
 import { allChangesInSlices } from "../../policy/difference.ts";
 import { leavingInSlices } from "../../policy/leaving.ts";
 import { tableOf } from "../../policy/line-table.ts";
+import { LivePolicy } from "../../policy/live.ts";
 import { composedLevel, type Policy } from "../../policy/policy.ts";
 import { allEnvoys, envoyPageMax, type EnvoyPosition } from "../../protocol/envoys.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
@@ -23,6 +24,7 @@ import type { LeavingReport, MachinesReport, UnmatchedMachines } from "../../pro
 import { nameOf } from "../../roster/names.ts";
 import type { CallId, World } from "../context.ts";
 import type { MemberReply } from "../gather.ts";
+import type { Ahead, PolicyWorld } from "../policy-world.ts";
 import type { Census, PolicyContext, PolicyRoom, PublishRequest } from "./state.ts";
 import { isLost } from "../../roster/view.ts";
 import type { ListedFleet } from "../../protocol/machines.ts";
@@ -94,12 +96,13 @@ export interface Fleets extends Pick<World, "policy" | "rollout"> {
   readonly bolts: readonly { readonly name: string; readonly fleet: FleetTree | null }[];
   /** Rows of a fleet do not show the level of an agent, so a new one is assumed. This bolt knows its own old ones. */
   readonly oldAgents: ReadonlyMap<Hostname, number>;
+  readonly ahead: Ahead;
 }
 
-export function fleetsOf(census: Census | undefined, world: World): Fleets {
+export function fleetsOf(census: Census | undefined, world: PolicyWorld): Fleets {
   const oldAgents = census === undefined ? new Map<Hostname, number>() : oldAgentsOf(world);
   const bolts = listedBy(census, world).map(({ bolt, tree }) => ({ name: nameOf(world, bolt), fleet: tree }));
-  return { census, bolts, oldAgents, policy: world.policy, rollout: world.rollout };
+  return { census, bolts, oldAgents, ahead: world.ahead(), policy: world.policy, rollout: world.rollout };
 }
 
 function oldAgentsOf(world: World): ReadonlyMap<Hostname, number> {
@@ -157,9 +160,36 @@ export function* machinesReport({ fleets, hostnames, uncounted }: Counted, next:
   const keepsBase = yield* keepingBase(fleets);
   const onLive = { policy: fleets.policy?.policy ?? null, hostnames: [] as Hostname[] };
   const onBase = { policy: fleets.rollout?.base?.policy ?? null, hostnames: [] as Hostname[] };
-  yield* eachInSlices(hostnames, (one) => (keepsBase(one) ? onBase : onLive).hostnames.push(one));
-  const holdings = onBase.hostnames.length === 0 ? [onLive] : [onLive, onBase];
+  const { changing, equal } = yield* aheadOf(fleets, next);
+  const ahead = new Set([...changing, ...equal]);
+  yield* eachInSlices(hostnames, (one) => ahead.has(one) || (keepsBase(one) ? onBase : onLive).hostnames.push(one));
+  const others = [onBase, { policy: next, hostnames: equal }, { policy: null, isAhead: true, hostnames: changing }];
+  const holdings = [onLive, ...others.filter((one) => one.hostnames.length > 0)];
   return { ...(yield* changingMachinesInSlices(holdings, next)), uncounted };
+}
+
+/**
+ * The machines that hold a later version than this bolt serves, by whether the next policy gives them another catalog.
+ * The own ones have shown theirs at a check-in. For those of other bolts, the last run tells.
+ */
+export function* aheadOf(
+  { ahead, bolts, policy }: Fleets,
+  next: Policy,
+): Sliced<Readonly<Record<"changing" | "equal", Hostname[]>>> {
+  const found = { changing: [] as Hostname[], equal: [] as Hostname[] };
+  if (ahead.versions.length === 0) return found;
+  const held = new Map<Hostname, string>();
+  for (const { rows } of bolts.flatMap(({ fleet }) => fleet?.chunks ?? [])) {
+    for (const row of rows) if (row.policyVersion > (policy?.version ?? 0)) held.set(row.hostname, row.fingerprint);
+    yield;
+  }
+  for (const { hostname, fingerprint } of ahead.machines) held.set(hostname, fingerprint);
+  const given = new LivePolicy(next, 0, "");
+  for (const [hostname, fingerprint] of held) {
+    (given.fingerprintFor(hostname) === fingerprint ? found.equal : found.changing).push(hostname);
+    yield;
+  }
+  return found;
 }
 
 /** The test of whether a machine has run nothing later than the base of a rollout; false without one. */

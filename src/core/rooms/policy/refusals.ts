@@ -1,6 +1,8 @@
 /** The refusals of the policy room: for publishing and versions, for the files of a policy, and for dry runs. */
 import { versionOfLevel } from "../../kernel/software-version.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
+import type { Hostname } from "../../pattern/hostname.ts";
+import { changeLines } from "../../protocol/policy.ts";
 import type { Phase } from "../../protocol/status.ts";
 import { keepLimits } from "../../protocol/kept-versions.ts";
 
@@ -285,3 +287,31 @@ export const allPaused: Refusal = {
     "to see why, run `vigocli config freezes` and `vigocli envoys holds`. " +
     "If you publish with --now, each machine gets the version when its freeze or hold ends",
 };
+
+/** The most changes that a refusal names. */
+const carriedNamed = 20;
+
+export function rolloutUnfinished(version: number, changes: readonly string[], isCutOff: boolean): Refusal {
+  const wait = "wait until it has finished (vigocli rollout status --wait)";
+  return {
+    code: "ROLLOUT_UNFINISHED",
+    message: `The rollout of version ${version} is unfinished, and this publish would give its changes to all machines at once.`,
+    details: changeLines("unfinished", changes.slice(0, carriedNamed), Math.max(0, changes.length - carriedNamed)),
+    next: `${isCutOff ? wait : `publish with --staged, or ${wait}`}. To do without waves, add --now`,
+  };
+}
+
+/** Without `hostnames`, only machines that have yet to check in may be ahead. */
+export function machinesAhead(hostnames: readonly Hostname[]): Refusal {
+  const [first] = hostnames;
+  const others = hostnames.length > 1 ? ` and ${hostnames.length - 1} more` : "";
+  const [who, next] =
+    first === undefined
+      ? ["may undo a later version on machines that have not checked in yet", "wait until they have checked in"]
+      : [`would undo a later version on ${first}${others}`, "publish exactly what was live before the restore"];
+  return {
+    code: "MACHINES_AHEAD",
+    message: `This server was restored from a backup, and this publish ${who}.`,
+    next: `${next}. If your folder has all changes since the backup, or the machines are to lose them, add --despite MACHINES_AHEAD`,
+  };
+}

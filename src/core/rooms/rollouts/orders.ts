@@ -1,9 +1,10 @@
-/** Takes the orders of operators to halt, to resume, and to go on without a bolt. Any bolt does, also one that is cut off. */
+/** Takes the orders of operators to halt, to resume, and to go on without a bolt. A bolt that is cut off takes all but a skip. */
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import { noRollout, type RolloutRequest } from "../../protocol/rollouts.ts";
 import { findBolt } from "../../roster/names.ts";
 import { rolloutRowLimits, type Act } from "../../roster/rollout-rows.ts";
 import type { CallId } from "../context.ts";
+import { whyNoWaves } from "../cut-off.ts";
 import { whyNoWrites } from "../storage.ts";
 import { writeAct } from "./acts.ts";
 import { quotable } from "./suspects.ts";
@@ -76,7 +77,9 @@ function actsFor(scene: Scene, order: Order): Outcome<readonly Act[]> {
       const bolt = found.value.id;
       if (bolt === world.self) return refused(skipsItself);
       // A bolt that was only left out at the publish is awaited again once it reports.
-      return done(orders.skipped.has(bolt) ? [] : [{ type: "skip", bolt }]);
+      if (orders.skipped.has(bolt)) return done([]);
+      const cutOff = whyNoWaves(order, world);
+      return cutOff === null ? done([{ type: "skip", bolt }]) : refused(cutOff);
     }
   }
 }

@@ -1,7 +1,7 @@
 /** The verbs that publish the fleet's policy from stacks/, show its versions, and fetch them back. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { z } from "zod";
-import { strings, type Json } from "../../../adapters/status/json.ts";
+import { refusalSchema, strings, type Json } from "../../../adapters/status/json.ts";
 import { commitSchema, rolloutPreviewSchema } from "../../../adapters/status/rollout-json.ts";
 import { aheadSchema, fetchingSchema, policySchema } from "../../../adapters/status/status-json.ts";
 import { Bug } from "../../../core/kernel/assert.ts";
@@ -12,6 +12,7 @@ import { policyDigest } from "../../../core/policy/live.ts";
 import { policyLimits } from "../../../core/policy/policy.ts";
 import type { AdminRequest } from "../../../core/protocol/admin.ts";
 import { authorNeeded, nothingPublished, versionNotHere, type DryRunTarget } from "../../../core/protocol/policy.ts";
+import { overrides } from "../../../core/protocol/overrides.ts";
 import { validInSlices } from "../../../core/rooms/policy/policy-cache.ts";
 import { versionUnreadable } from "../../../core/rooms/policy/refusals.ts";
 import { rowLimits } from "../../../core/roster/row.ts";
@@ -150,6 +151,7 @@ const previewSchema = z
       )
       .describe("Without secrets; a file is given by its digest and size."),
     elsewhere: undoneSchema.nullable().describe("A version that the publish would undo, so it needs a pull or force."),
+    refusal: refusalSchema.exactOptional().describe("Why else the publish would be refused."),
     lacking: strings.describe("The digests of its files that the bolt does not have."),
   })
   .meta({ id: "Preview" });
@@ -362,6 +364,13 @@ export const leaveBehind = z
   .boolean()
   .default(false)
   .describe("Publish although bolts are too old to read it: they and their machines keep the policy before.");
+export const despite = z
+  .array(z.enum(overrides))
+  .max(overrides.length)
+  .optional()
+  .describe(
+    "The codes of refusals to waive. Halts stay in force. Commits are compared by vigocli, so their codes are only logged.",
+  );
 export const on = z
   .string()
   .min(1)
@@ -435,6 +444,7 @@ export const policyVerbs = {
       tree,
       after,
       force,
+      despite,
       staging,
       ...gitInputs,
       policy: z.string().optional().describe("An encoded policy, as hex; needs policy.remote_publish in server.yaml."),

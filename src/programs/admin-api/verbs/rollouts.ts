@@ -6,7 +6,7 @@ import { z } from "zod";
 import { rolloutSchema } from "../../../adapters/status/rollout-json.ts";
 import { answer, verb } from "../verb.ts";
 import { bolt, dryRun, noInput, unconfirmed } from "./fields.ts";
-import { message, publishedSchema } from "./policy.ts";
+import { despite, message, publishedSchema } from "./policy.ts";
 
 const version = z.int().positive().optional().describe("Refuse the order unless this version is being rolled out.");
 
@@ -52,7 +52,7 @@ export const rolloutVerbs = {
     route: "POST /rollout/skip",
     role: "publisher",
     about: "Lets the rollout go on without a bolt.",
-    input: z.strictObject({ bolt, version, dryRun }),
+    input: z.strictObject({ bolt, version, despite, dryRun }),
     output: orderedSchema,
     request: (input) => ({ type: "rollout-skip", ...input }),
   }),

@@ -32,7 +32,7 @@ import {
   confirmPublish,
   showDryRun,
   showPublished,
-  stagingOf,
+  deliveryOf,
   type Published,
   type PublishOptions,
 } from "../policy/publish-output.ts";
@@ -82,7 +82,7 @@ export async function release(session: Session, order: ReleaseOrder): Promise<Pu
   const { message, leaveBehind, aborts } = options;
   // Only a bolt that serves a plan knows this field.
   const pastHalt = options.force === true && live.policy?.plan !== undefined ? true : undefined;
-  const input = { message, leaveBehind, aborts, after: live.tree, stacks, pastHalt, ...stagingOf(options) } as const;
+  const input = { message, leaveBehind, aborts, after: live.tree, stacks, pastHalt, ...deliveryOf(options) } as const;
   // Sends a policy to the bolt. The list of changes in its answer is replaced by one computed here, because the author
   // must not depend on the bolt to learn what is being signed.
   const send = async (policy: Policy, more: object): Promise<Published> => {
@@ -112,7 +112,9 @@ export async function release(session: Session, order: ReleaseOrder): Promise<Pu
   const isProposal = missingSignatures(duties, signers) > 0;
   const names = signers.map(({ name }) => name).join(" and ");
   const action = signers.length === 0 ? "Propose" : `Sign as ${names} and ${isProposal ? "propose" : "publish"}`;
-  await confirmPublish(session, planned, readFile, action, authors);
+  // A proposal reaches no machine, so what stands against a publish is for its last signer to decide.
+  const { refusal: _, ...proposed } = preview;
+  await confirmPublish(session, isProposal ? { ...planned, preview: proposed } : planned, readFile, action, authors);
   await sendFiles(session, draft, preview.lacking, readFile);
   const signed = signDraft(session.host, draft, signers);
   return showSigned(session, await send(signed, { isProposal }), signed, authors);
@@ -199,8 +201,11 @@ async function machinesOf(
   if (!options.dryRun && session.options.yes === true) return {};
   const listed = await askAllEnvoys(session, { source: "local" }).catch(refusalIn);
   if ("code" in listed) return {};
-  const hostnames = listed.envoys.map(({ hostname }) => hostname).filter(isHostname);
-  return { machines: { ...changingMachines([{ policy: live.policy, hostnames }], draft), uncounted: listed.missing } };
+  const holdings = [false, true].map((isAhead) => {
+    const own = listed.envoys.filter(({ policyVersion }) => policyVersion > live.version === isAhead);
+    return { policy: live.policy, isAhead, hostnames: own.map(({ hostname }) => hostname).filter(isHostname) };
+  });
+  return { machines: { ...changingMachines(holdings, draft), uncounted: listed.missing } };
 }
 
 /**

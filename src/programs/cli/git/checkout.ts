@@ -39,6 +39,8 @@ export interface NoCommit {
   readonly why: string;
   readonly next: string;
   readonly isInGit: boolean;
+  /** The commit that it has been edited from, if git can tell. */
+  readonly head?: Checkout;
 }
 
 export function checkoutOf(host: Host, folder: string): Checkout | NoCommit {
@@ -74,11 +76,12 @@ export function checkoutOf(host: Host, folder: string): Checkout | NoCommit {
   // `git status` does not look at files that are assumed to be unchanged, or that a sparse checkout leaves out.
   const unseen = tracked.flatMap((entry) => (entry.startsWith("H") ? [] : entry.slice(2)));
   const path = [...changed, ...unseen].find(isPolicyPath);
-  if (path === undefined) return new Checkout(host, folder, commit);
+  const checkout = new Checkout(host, folder, commit);
+  if (path === undefined) return checkout;
   const why = changed.includes(path)
     ? `${path} has changes that are not committed`
     : `git is told not to check ${path}`;
-  return { why, next: "commit or undo the changes, or publish from a fresh clone", isInGit: true };
+  return { why, next: "commit or undo the changes, or publish from a fresh clone", isInGit: true, head: checkout };
 }
 
 function entriesOf({ out }: Ran): string[] {
@@ -99,7 +102,7 @@ export interface LoggedCommit {
   readonly subject: string;
 }
 
-/** A folder whose policy is that of a commit. */
+/** A folder whose policy is that of a commit, unless it is the `head` of one that is not. */
 export class Checkout {
   readonly folder: string;
   readonly commit: string;
@@ -107,6 +110,8 @@ export class Checkout {
   /** For each commit that was looked for: why it could not be fetched, or null if it is here. */
   readonly #lacks = new Map<string, string | null>();
   readonly #ancestry = new Map<string, boolean>();
+  /** Why the clone is still shallow, or null if it is not; undefined until that has mattered. */
+  #whyShallow: string | null | undefined;
 
   constructor(host: Host, folder: string, commit: string) {
     this.#host = host;
@@ -120,18 +125,18 @@ export class Checkout {
     // All that a commit contains comes with it.
     if ((await this.#obtain(newer)) !== null) return false;
     const key = `${newer} ${older}`;
-    const isSo = this.#ancestry.get(key) ?? this.#git("merge-base", "--is-ancestor", hex(older), hex(newer)).isOk;
+    const ask = (): boolean => this.#git("merge-base", "--is-ancestor", hex(older), hex(newer)).isOk;
+    const isSo = this.#ancestry.get(key) ?? (ask() || ((await this.#deepen()) && ask()));
     this.#ancestry.set(key, isSo);
     return isSo;
   }
 
-  /** Why this clone may not see how a commit is related to its own; null if it does. */
-  async whyUnsure(commit: string): Promise<Pick<NoCommit, "why" | "next"> | null> {
-    if (this.#git("rev-parse", "--is-shallow-repository").out.startsWith("true"))
-      return { why: "this clone is shallow", next: "clone with the full history, or run git fetch --unshallow" };
-    const lack = await this.#obtain(commit);
-    const next = "let `git fetch` work in this clone. If that commit is gone for good, add --force";
-    return lack === null ? null : { why: `that commit cannot be fetched (${lack})`, next };
+  /** Why this clone may not see all its ancestors, or, if `commit` is given, whether that descends from it; null if it does. */
+  async whyUnsure(commit?: string): Promise<string | null> {
+    await this.#deepen();
+    if (this.#whyShallow !== null) return `this clone is shallow, and cannot be deepened (${this.#whyShallow})`;
+    const lack = commit === undefined ? null : await this.#obtain(commit);
+    return lack === null ? null : `that commit cannot be fetched (${lack})`;
   }
 
   /** The newest commits up to `to` that change the policy, without those that `from` contains. */
@@ -154,21 +159,31 @@ export class Checkout {
   }
 
   async #obtain(commit: string): Promise<string | null> {
-    if (!this.#lacks.has(commit)) this.#lacks.set(commit, this.#has(commit) ? null : await this.#fetch(commit));
+    const isHere = (): boolean => this.#has(commit);
+    if (!this.#lacks.has(commit)) this.#lacks.set(commit, isHere() ? null : await this.#fetch(isHere, commit));
     return this.#lacks.get(commit) ?? null;
   }
 
-  /** Returns why the commit is still not here, or null. The work tree and the local branches stay as they are. */
-  async #fetch(commit: string): Promise<string | null> {
+  /** Fetches the history that a shallow clone lacks, once. Returns whether it has tried that now. */
+  async #deepen(): Promise<boolean> {
+    if (this.#whyShallow !== undefined) return false;
+    const isWhole = (): boolean => !this.#git("rev-parse", "--is-shallow-repository").out.startsWith("true");
+    const wasWhole = isWhole();
+    this.#whyShallow = wasWhole ? null : await this.#fetch(isWhole, this.commit, "--unshallow");
+    return !wasWhole;
+  }
+
+  /** Returns why what is wanted is still not here, or null. The work tree and the local branches stay as they are. */
+  async #fetch(isHere: () => boolean, commit: string, ...options: string[]): Promise<string | null> {
     const remotes = this.#git("remote").out.split("\n");
     const remote = remotes.includes("origin") ? "origin" : (remotes[0] ?? "");
     if (remote === "") return "this clone has no remote";
-    const fetch = ["fetch", "--quiet", "--no-tags", "--no-recurse-submodules", "--", remote];
+    const fetch = ["fetch", "--quiet", "--no-tags", "--no-recurse-submodules", ...options, "--", remote];
     for (let tries = 1; ; tries++) {
       // Not every remote gives out a commit by its name.
       const byName = this.#git(...fetch, hex(commit));
       const { isOk, why } = byName.isOk ? byName : this.#git(...fetch);
-      if (this.#has(commit)) return null;
+      if (isHere()) return null;
       if (isOk) return `${remote} does not have it`;
       if (tries === fetching.tries || !(await this.#host.pause(fetching.pauseMs))) return why;
     }

@@ -1,13 +1,17 @@
-/** Finds the commit that `config publish` or `propose` records, and the commits that ride along with `--now`. */
+/** Finds and checks the commit of `config publish` or `propose`, and the commits that ride along with `--now`. */
 import { join } from "node:path";
+import { Refused } from "../../../adapters/os/refused.ts";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
+import { waives } from "../../../core/protocol/overrides.ts";
 import { hasRoomForCommit } from "../../../core/protocol/version-comment.ts";
 import { ownStacks } from "../authors/live.ts";
-import type { PublishOptions } from "../policy/publish-output.ts";
+import { wouldBeRefused, type PublishOptions } from "../policy/publish-output.ts";
 import { localConfig } from "../server/local-server.ts";
 import { refusalIn, type Session } from "../session.ts";
 import { Checkout, checkoutOf, type NoCommit } from "./checkout.ts";
-import { commitHistory } from "./commit-history.ts";
+import { askVersions, commitHistory } from "./commit-history.ts";
+import { whyDiverged } from "./divergence.ts";
+import { liveNumber } from "./queue-moves.ts";
 
 /** The checkout of the folder that will be published. Without --stacks, that is ./stacks only if authors are on. */
 export async function publishedCheckout(session: Session, { stacks }: PublishOptions): Promise<Checkout | NoCommit> {
@@ -24,9 +28,11 @@ export async function publishedCheckout(session: Session, { stacks }: PublishOpt
   return authors !== null && "isOn" in authors && authors.isOn ? own : servers;
 }
 
-/** The options with the folder's commit, if it has one. Nothing about git keeps such a publish from going on. */
-export async function withCommit(session: Session, options: PublishOptions): Promise<PublishOptions> {
-  const found = await publishedCheckout(session, options);
+/** The options with the folder's commit, if it has one. Throws `Refused` if the folder lacks the live commit. */
+export async function withCommit(session: Session, typed: PublishOptions): Promise<PublishOptions> {
+  const found = await publishedCheckout(session, typed);
+  const head = found instanceof Checkout ? found : found.head;
+  const options = head === undefined || typed.force === true ? typed : await afterLiveCommit(session, typed, head);
   const without = (why: string): PublishOptions => {
     if (session.isTable) session.note(`No git commit is recorded for this folder: ${why}.`);
     return options;
@@ -34,7 +40,18 @@ export async function withCommit(session: Session, options: PublishOptions): Pro
   if (!(found instanceof Checkout)) return found.isInGit ? without(found.why) : options;
   await noteRiders(session, options, found);
   if (!hasRoomForCommit(options.message, found.commit)) return without("the message leaves no room for it");
-  return { ...options, git: { commit: found.commit } };
+  return { ...options, git: { ...options.git, commit: found.commit } };
+}
+
+/** The options name the version that was compared with, so that the server refuses the publish if another one has come. */
+async function afterLiveCommit(session: Session, options: PublishOptions, head: Checkout): Promise<PublishOptions> {
+  const history = commitHistory(await askVersions(session));
+  const diverged = history.newest === undefined ? null : await whyDiverged(head, history.newest, false);
+  if (diverged !== null && !waives(options, diverged.code)) {
+    if (!options.dryRun) throw new Refused(diverged);
+    session.note(`Warning: ${wouldBeRefused(diverged)}`);
+  }
+  return options.dryRun ? options : { ...options, git: { afterVersion: liveNumber(history) } };
 }
 
 /** The server names the unfinished versions. Only git knows the earlier commits that have no version of their own. */

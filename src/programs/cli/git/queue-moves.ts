@@ -107,11 +107,11 @@ export function liveNumber({ live }: CommitHistory): number {
 }
 
 /**
- * Another job was quicker, the server is busy, or a machine is rebooting: the only possible canary, or one that has failed
- * in the rollout which the job's own is to replace.
+ * Another job was quicker, the server is busy, a bolt is restarting, or a machine is: the only possible canary, or one that
+ * has failed in the rollout which the job's own is to replace.
  */
 function mayPass({ code }: Refusal, replaced: RolloutJson | null): boolean {
   if (code === "ROLLOUT_UNDECIDED")
     return replaced?.halts.every(({ why }) => why !== "order" && why !== "silent") === true;
-  return code === "VERSION_OVERTAKEN" || code === "ROLLOUT_NO_CANARY" || errorOf(code).retry !== "no";
+  return ["VERSION_OVERTAKEN", "ROLLOUT_NO_CANARY", "BOLT_CUT_OFF"].includes(code) || errorOf(code).retry !== "no";
 }

@@ -1,12 +1,14 @@
 /** Decides where the commit of a queued publish stands among the published ones (PO-120). */
 import { Refused } from "../../../adapters/os/refused.ts";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
+import { waives, type Overriding } from "../../../core/protocol/overrides.ts";
 import { isOf, rolloutEnded } from "../rollout/waiting.ts";
 import type { Checkout, LoggedCommit } from "./checkout.ts";
 import { isDone, type CommitHistory, type Committed, type Version } from "./commit-history.ts";
+import { whyDiverged } from "./divergence.ts";
 import { revertedCommit } from "./reverts.ts";
 
-export interface Job {
+export interface Job extends Overriding {
   readonly checkout: Pick<Checkout, "commit" | "contains" | "whyUnsure">;
   readonly isForced: boolean;
   /** The last version that the job has published, or has found to contain its commit. */
@@ -42,24 +44,11 @@ export async function carrierOf(job: Job, history: CommitHistory): Promise<Versi
     const next = "merge a commit that reverts the bad one. To publish this commit again, add --force";
     throw new Refused({ code: "ROLLOUT_ENDED", message, next });
   }
-  if (newest !== undefined && !(await checkout.contains(checkout.commit, newest.commit)))
-    throw await unrelated(job, newest);
-  if (followed !== null) throw rolloutEnded(followed.version, "superseded");
+  const diverged = newest === undefined ? null : await whyDiverged(checkout, newest, true);
+  // A commit that cannot be compared may contain the job's own.
+  if (followed !== null && diverged?.code !== "COMMIT_UNKNOWN") throw rolloutEnded(followed.version, "superseded");
+  if (diverged !== null && (followed !== null || !waives(job, diverged.code))) throw new Refused(diverged);
   return null;
-}
-
-async function unrelated({ checkout, followed }: Job, { version, commit }: Committed): Promise<Refused> {
-  const own = `Commit ${shortId(checkout.commit)}`;
-  const other = `commit ${shortId(commit)} of version ${version}`;
-  const unsure = await checkout.whyUnsure(commit);
-  if (unsure !== null) {
-    const message = `${own} cannot be compared with ${other}, because ${unsure.why}.`;
-    return new Refused({ code: "COMMIT_UNKNOWN", message, value: commit, next: unsure.next });
-  }
-  if (followed !== null) return rolloutEnded(followed.version, "superseded");
-  const message = `${own} does not contain ${other}, so this publish would undo that version.`;
-  const next = "merge that commit into your branch. To overwrite it instead, add --force";
-  return new Refused({ code: "COMMIT_DIVERGED", message, value: commit, next });
 }
 
 interface Reinstated {

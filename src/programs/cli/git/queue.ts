@@ -69,6 +69,7 @@ type Step = Seen & { readonly carrier: Version | null };
 class QueuedJob implements Job {
   readonly checkout: Checkout;
   readonly isForced: boolean;
+  readonly despite: Job["despite"];
   followed: Job["followed"] = null;
   readonly #session: Session;
   readonly #options: PublishOptions;
@@ -79,6 +80,7 @@ class QueuedJob implements Job {
   constructor(session: Session, options: PublishOptions, checkout: Checkout, publisher: Publisher) {
     this.checkout = checkout;
     this.isForced = options.force === true;
+    this.despite = options.despite;
     this.#session = session;
     this.#options = options;
     this.#publisher = publisher;

@@ -20,7 +20,7 @@ import {
   confirmPublish,
   showDryRun,
   showPublished,
-  stagingOf,
+  deliveryOf,
   type Published,
   type PublishOptions,
 } from "./publish-output.ts";
@@ -40,7 +40,7 @@ export async function publishFromHere(
     leaveBehind,
     force,
     tree,
-    ...stagingOf(options),
+    ...deliveryOf(options),
   };
   const send = async (more: object): Promise<Published> => {
     const answer = await session.ask("config-publish", { ...input, ...options.git, ...more }).catch(explain);

@@ -3,6 +3,7 @@
  * --stacks (folder-publish.ts). With authors, the policy is read and signed on this machine (../authors/publish.ts).
  */
 import type { Command } from "commander";
+import { overrides } from "../../../core/protocol/overrides.ts";
 import { authorNeeded } from "../../../core/protocol/policy.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { attach, withExample } from "../actions.ts";
@@ -13,10 +14,11 @@ import { serverReader } from "./policy-diff.ts";
 import {
   asSigning,
   confirmPublish,
+  despiteOption,
   reaches,
   showDryRun,
   showPublished,
-  stagingOf,
+  deliveryOf,
   type Published,
   type PublishedJson,
   type PublishOptions,
@@ -47,6 +49,7 @@ export function addPublishCommands(group: Command, host: CliHost): void {
     .argument("[version]", "with authors: a proposal to add your signature to")
     .option("--staged", inWaves)
     .option("--queue", "for CI: publish the git commit in its turn, never undo a newer one, and wait as --wait does")
+    .addOption(despiteOption(overrides))
     .option("--force", overOthers);
   withExample(
     publish,
@@ -62,6 +65,7 @@ export function addPublishCommands(group: Command, host: CliHost): void {
   const propose = asPublish(group.command("propose"))
     .description("With authors: put your stacks/ up for another author to sign. No machine gets it before that.")
     .option("--staged", inWaves)
+    .addOption(despiteOption(overrides))
     .option("--force", overOthers);
   withExample(propose, 'vigocli config propose --message "tls 1.3 only"');
   attach<PublishOptions>(propose, host, async (session, typed) => {
@@ -165,7 +169,10 @@ async function prepare(session: Session, options: PublishOptions): Promise<Publi
   if (!session.hasTimeout) session.timeoutMs += checkingMs;
   // This asks nothing. Without a terminal it refuses at once, unless --yes or --dry-run is given.
   if (!session.host.canConfirm) await session.confirm("", dryRun, reaches);
-  return options.on === undefined ? options : { ...options, on: await nameForOrder(session, options.on) };
+  // For 0.6.0, which would refuse the field. Of the refusals that it waives, only those of vigocli can come there.
+  const isOldServer = options.despite && (await session.ask("status", {})).status.version?.startsWith("0.6.");
+  const known = isOldServer === true ? { ...options, isOldServer } : options;
+  return options.on === undefined ? known : { ...known, on: await nameForOrder(session, options.on) };
 }
 
 /**
@@ -196,7 +203,7 @@ async function publishWithPreview(
   ask: AskPublish,
 ): Promise<Published | null> {
   const { message, dryRun, leaveBehind, on, tree } = options;
-  const input = { message, on, tree, ...stagingOf(options), ...(leaveBehind === true ? { leaveBehind } : {}) };
+  const input = { message, on, tree, ...deliveryOf(options), ...(leaveBehind === true ? { leaveBehind } : {}) };
   let shown = {};
   if (dryRun || session.options.yes !== true) {
     const planned = await ask({ ...input, dryRun: true });

@@ -11,12 +11,14 @@
  */
 import { changingLines, unableText, unmatchedText } from "../../../adapters/wording/applied-text.ts";
 import { previewLines } from "../../../adapters/status/rollout-text.ts";
-import type { Command } from "commander";
+import { InvalidArgumentError, Option, type Command } from "commander";
 import type { FileReader } from "../../../adapters/compiler/pull.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
+import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { sanitizeForTerminal } from "../../../core/kernel/text.ts";
+import type { Override, Overriding } from "../../../core/protocol/overrides.ts";
 import { stacksBehind } from "../../../core/protocol/policy.ts";
 import { asMutation, showOutcome, wideOnly, type DryRunFields, type MutationOptions } from "../actions.ts";
 import { showMachine } from "./machine-dry-run.ts";
@@ -33,7 +35,7 @@ export type Published = Answer<"config-publish">;
 export type PublishedJson = Published & DryRunFields & { readonly signatures?: Signatures };
 
 /** The options as typed; asSigning below and asPublish in publish-commands.ts describe them. */
-export interface PublishOptions extends MutationOptions {
+export interface PublishOptions extends MutationOptions, Overriding {
   readonly message: string;
   readonly key: readonly string[];
   readonly leaveBehind?: boolean;
@@ -50,13 +52,30 @@ export interface PublishOptions extends MutationOptions {
   readonly git?: Pick<VerbInput<"config-publish">, "commit" | "afterVersion" | "again" | "reinstates">;
   /** Not typed: the live policy is published again for other canaries, and `tree` is its digest with any signatures. */
   readonly isRestaging?: true;
+  /** Not typed: the server knows no `despite`. */
+  readonly isOldServer?: boolean;
   /** Not typed: the version whose rollout this rollback aborts. */
   readonly aborts?: number;
 }
 
-/** The input for --staged or --now. */
-export function stagingOf({ staged, now }: PublishOptions): { readonly staging?: "staged" | "now" } {
-  return staged === true ? { staging: "staged" } : now === true ? { staging: "now" } : {};
+/** The input for --staged, --now and --despite. */
+export function deliveryOf(options: PublishOptions): Pick<VerbInput<"config-publish">, "staging" | "despite"> {
+  const { staged, now, despite, isOldServer } = options;
+  return {
+    ...(staged === true ? { staging: "staged" } : now === true ? { staging: "now" } : {}),
+    ...(despite !== undefined && isOldServer !== true && { despite: [...despite] }),
+  };
+}
+
+/** The option --despite, for these refusals. */
+export function despiteOption(codes: readonly Override[]): Option {
+  return new Option("--despite <code>", "waive this refusal, and no other; may be repeated")
+    .choices(codes)
+    .argParser((text: string, before: readonly Override[] = []) => {
+      const code = codes.find((one) => one === text.toUpperCase());
+      if (code === undefined) throw new InvalidArgumentError(`Allowed choices are ${codes.join(", ")}.`);
+      return [...new Set([...before, code])];
+    });
 }
 
 interface Signatures {
@@ -90,9 +109,10 @@ export async function confirmPublish(
   action: string,
   facts: readonly HeadingLine[] = [],
 ): Promise<void> {
-  const { texts = [], elsewhere = null } = planned.preview ?? {};
+  const { texts = [], elsewhere = null, refusal } = planned.preview ?? {};
   // `elsewhere` is a published version that stacks/ may lack, and that this publish would therefore undo.
   if (elsewhere !== null) throw new Refused(stacksBehind(elsewhere));
+  if (refusal !== undefined) throw new Refused(refusal);
   if (session.options.yes === true) return;
   // Without a terminal nobody can be asked. This call then always throws, before the diff is printed.
   if (!session.host.canConfirm) await session.confirm("", false, reaches);
@@ -127,7 +147,7 @@ export async function showDryRun(
   readFile: FileReader,
   facts: readonly HeadingLine[] = [],
 ): Promise<null> {
-  const { texts = [], elsewhere = null } = planned.preview ?? {};
+  const { texts = [], elsewhere = null, refusal } = planned.preview ?? {};
   if (!session.options.quiet && session.isTable) session.host.err(await diffText(texts, readFile));
   // Where a real publish would be refused because it undoes another version, a dry run only warns. If that version is a
   // rollback, the changes that it withdrew, and that this publish would bring back, are listed too.
@@ -135,8 +155,13 @@ export async function showDryRun(
   const warning = elsewhere === null ? [] : [[needs, stacksBehind(elsewhere).message] as const];
   const returning = [...(elsewhere?.withdrew?.changes ?? []), ...(elsewhere?.halted?.changes ?? [])];
   const listed = returning.map((name) => ["still in stacks/", name] as const);
-  showPublished(session, { ...planned, dryRun: true }, [...facts, ...warning, ...listed]);
+  const refused = refusal === undefined ? [] : [["warning", wouldBeRefused(refusal)] as const];
+  showPublished(session, { ...planned, dryRun: true }, [...facts, ...warning, ...listed, ...refused]);
   return null;
+}
+
+export function wouldBeRefused({ code, message, next }: Refusal): string {
+  return `a publish would be refused with ${code}. ${message} Next: ${next ?? ""}`;
 }
 
 /** The lines that name the bolts and machines too old to read the new policy. They keep the previous one. */
@@ -170,8 +195,12 @@ function machinesOf({ machines }: Published): readonly HeadingLine[] {
 function rolloutOf({ rollout, overtakes }: Published): readonly HeadingLine[] {
   if (rollout !== undefined) return previewLines(rollout);
   if (overtakes === undefined) return [];
-  const text = `the rollout of version ${overtakes} is unfinished, and this sends its changes to all machines at once`;
-  return [["warning", `${text}. To send them in waves, publish with --staged`]];
+  return [
+    [
+      "warning",
+      `the rollout of version ${overtakes} is unfinished, and this sends its changes to all machines at once`,
+    ],
+  ];
 }
 
 function pausesOf({ pauses }: Published): readonly HeadingLine[] {

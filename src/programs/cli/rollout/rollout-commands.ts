@@ -3,6 +3,7 @@ import type { Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { RolloutJson } from "../../../adapters/status/rollout-json.ts";
 import { haltText, isUnderWay, progressText, subjectText } from "../../../adapters/status/rollout-text.ts";
+import type { Override } from "../../../core/protocol/overrides.ts";
 import { authorNeeded } from "../../../core/protocol/policy.ts";
 import {
   attach,
@@ -17,6 +18,7 @@ import type { CliHost } from "../host.ts";
 import { serverReader } from "../policy/policy-diff.ts";
 import {
   asSigning,
+  despiteOption,
   showDryRun,
   showPublished,
   type Published,
@@ -112,12 +114,13 @@ function addOrders(group: Command, host: CliHost): void {
   });
   const skip = group
     .command("skip")
-    .description("Go on without a bolt that does not answer. Its machines go with the last wave.")
+    .description("Go on without a bolt that does not answer. Its machines go with the last wave, or after it.")
     .argument("<bolt>", "its name or key")
-    .argument("[version]", versionHelp);
+    .argument("[version]", versionHelp)
+    .addOption(despiteOption(["BOLT_CUT_OFF"]));
   withExample(skip, "vigocli rollout skip west-1");
-  attachMutation(skip, host, async (session, { dryRun }: MutationOptions, [bolt = "", version]) => {
-    const ordered = await session.ask("rollout-skip", { bolt, version: numberOf(version), dryRun });
+  attachMutation<{ despite?: Override[] }>(skip, host, async (session, { despite, dryRun }, [bolt = "", version]) => {
+    const ordered = await session.ask("rollout-skip", { bolt, version: numberOf(version), despite, dryRun });
     const without = `without ${bolt}`;
     showOrdered(session, ordered, `let $ go on ${without}`, `$ goes on ${without}`, `$ goes ${without} already`);
   });

@@ -25,7 +25,7 @@ import type { Published } from "../policy/publish-output.ts";
 import { isStillSilent, rebootMs, type StallTimer } from "./stall-timer.ts";
 import { Wait, type Progress } from "./wait.ts";
 
-export const waitHelp = "wait until the machines have it; exit 7 if its rollout halts";
+export const waitHelp = "wait until the machines have it; exit 7 if its rollout halts, 1 if it fails without waves";
 
 const namedMax = 3;
 /** The failing machines whose last runs are read. */
@@ -164,7 +164,7 @@ function runningText(rollout: RolloutJson): string {
 
 /**
  * For a version without waves: waits until all bolts that answer serve it, and their online machines have run it. Returns
- * false if another version replaces it first.
+ * false if another version replaces it first, and throws `Refused` if it has made machines fail.
  */
 export async function waitForMachines(
   wait: Wait,
@@ -195,11 +195,14 @@ export async function waitForMachines(
     return { progress: `Waiting for ${hostnamesIn({ ...failing, envoys, next: null })}.` };
   });
   if (last === "replaced") return false;
+  const failing = await some({ status: ["failed", "degraded"] });
+  const harm =
+    failing.envoys.length === 0 ? null : await (await import("./new-failures.ts")).whyFailing(session, version);
+  if (harm !== null) throw new Refused(harm);
   if (!last.complete) throw unanswered(missingIn(last));
   session.note(`The online machines have version ${version}.`);
   const off = await some({ policyState: "pending" });
   if (off.envoys.length > 0) session.note(`Offline machines get this version on reconnecting: ${hostnamesIn(off)}.`);
-  const failing = await some({ status: ["failed", "degraded"] });
   if (failing.envoys.length > 0) session.note(`Failing: ${hostnamesIn(failing)}. See vigocli runs failures.`);
   return true;
 }

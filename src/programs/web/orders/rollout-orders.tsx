@@ -54,11 +54,12 @@ function resume({ version }: RolloutJson): OrderDefinition<"rollout-resume"> {
   };
 }
 
-function skip({ version, heldBy }: RolloutJson): OrderDefinition<"rollout-skip"> {
+function skip({ version, heldBy, isCutOff }: RolloutJson): OrderDefinition<"rollout-skip"> {
   return {
     verb: "rollout-skip",
     label: "Go on without a bolt",
     subject: `version ${version}`,
+    off: isCutOff === true ? "This server cannot reach the bolts of half of the machines or more" : null,
     fields: [{ name: "bolt", label: "Bolt", choices: heldBy.map((name) => [name, name]) }],
     input: (value) => ({ version, bolt: value("bolt") }),
     command: (value) => `${commandFor("vigocli rollout skip", value("bolt"))} ${version}`,

@@ -5,7 +5,7 @@ import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import type { Crate, Policy, PolicyLine, Variables } from "../../../../src/core/policy/policy.ts";
 import type { Resource } from "../../../../src/core/policy/resource.ts";
 import { atOnce } from "../../../../src/core/kernel/slices.ts";
-import { returningChanges } from "../../../../src/core/policy/returning.ts";
+import { carriedChanges, returningChanges } from "../../../../src/core/policy/returning.ts";
 
 type File = Extract<Resource, { kind: "file" }>;
 
@@ -298,4 +298,27 @@ test.each<[string, Policy, Policy, Policy, string[]]>([
   const victims = ["web1" as Hostname];
   expect(atOnce(returningChanges({ kept, withdrawn, next, live: null }))).not.toEqual([]);
   expect(atOnce(returningChanges({ kept, withdrawn, next, live: null, victims }))).toEqual(barred);
+});
+
+const lines = (...texts: string[]): Policy => web(file("/a", texts.join("\n")));
+
+test.each<[string, Policy, Policy, Policy, boolean]>([
+  ["is beside another edit", web(a), web(a, b), web(a, b, motd), true],
+  ["is undone", web(a), web(a, b), web(a, motd), false],
+  ["is replaced", lines("1", "2"), lines("1", "x"), lines("1", "y"), false],
+  ["has one of two lines mended", lines("1", "2"), lines("x", "y"), lines("x", "z"), true],
+  ["still lacks a line", lines("1", "2", "3"), lines("1", "x"), lines("1", "y"), true],
+  [
+    "is a new crate with one resource mended",
+    web(a),
+    policy(two),
+    policy([crate("web", [a]), crate("db", [file("/b", "c")])]),
+    true,
+  ],
+  ["is a source that is edited again", web(sourced("1")), web(sourced("2")), web(sourced("3")), true],
+  ["is a source that is put back", web(sourced("1")), web(sourced("2")), web(sourced("1")), false],
+  ["is a removal", web(a, b), web(a), web(a, motd), true],
+  ["is a value", withPort("1"), withPort("2"), withPort("2", ["other", "x"]), true],
+])("WV-133 a staged change that %s", (_, base, staged, next, isCarried) => {
+  expect(atOnce(carriedChanges(base, staged, next)).length > 0).toBe(isCarried);
 });

@@ -171,7 +171,7 @@ test("PO-120 a revert to the live bytes keeps the reverted commit out, also if i
   expect(await site.versions()).toMatchObject([{ commit: site.main.head() }]);
 });
 
-test("PO-120 a commit that diverges, or cannot be compared, needs --force", async () => {
+test("PO-120 a commit that diverges, or cannot be compared, needs an override", async () => {
   const site = await Site.running();
   const branch = site.main.clone().commit(crate("db", "other"));
   const alone = site.main.clone();
@@ -180,12 +180,69 @@ test("PO-120 a commit that diverges, or cannot be compared, needs --force", asyn
   expect(await site.publish(branch)).toMatch(/^6 COMMIT_DIVERGED/u);
   expect(await site.publish(alone)).toMatch(/^6 COMMIT_UNKNOWN.*cannot be fetched/su);
   site.main.commit(crate("web", "w3"));
-  expect(await site.publish(site.main.clone("--depth=1"))).toMatch(/^6 COMMIT_UNKNOWN.*--unshallow/su);
-  const forced = () => site.publish(branch, "--queue --force --timeout 1s");
-  expect(await site.publish(site.main.clone("--depth=2"), "--queue --force", { 0: forced })).toMatch(
+  const shallow = site.main.clone("--depth=1");
+  shallow.git("remote", "remove", "origin");
+  expect(await site.publish(shallow, "--queue --despite COMMIT_DIVERGED")).toMatch(/^6 COMMIT_UNKNOWN.*is shallow/su);
+  const forced = () => site.publish(branch, "--queue --despite COMMIT_DIVERGED --timeout 1s");
+  expect(await site.publish(site.main.clone("--depth=1"), "--queue", { 0: forced })).toMatch(
     /^6 .*Version 4 is published/su,
   );
   expect((await site.versions()).at(-1)).toMatchObject({ version: 5, commit: branch.head() });
+  expect(await site.publish(alone, "--queue --force --now")).toMatch(/^0 /u);
+});
+
+test("PO-120 a plain publish from a checkout that lacks the live commit is refused, clean or not", async () => {
+  const site = await Site.running();
+  const old = site.main.clone().commit(crate("db", "other"));
+  old.git("remote", "remove", "origin");
+  await site.publish(site.main.commit(crate("web", "w2")), "--now");
+  expect(await site.publish(old, "")).toMatch(/^6 COMMIT_DIVERGED.*git pull/su);
+  expect(await site.cli(`config propose --yes --stacks ${old.stacks}`)).toMatch(/^6 COMMIT_DIVERGED/u);
+  expect(await site.publish(old, "--dry-run")).toMatch(/^0 .*would be refused with COMMIT_DIVERGED/su);
+  old.write(crate("db", "dirty"));
+  expect(await site.publish(old, "--now")).toMatch(/^6 COMMIT_DIVERGED/u);
+  const shallow = site.main.commit(crate("web", "w3")).clone("--depth=1");
+  expect(await site.publish(shallow, "--now")).toMatch(/^0 /u);
+  expect(await site.publish(old, "--despite commit_diverged")).toMatch(/^0 /u);
+  expect(await site.cli("audit log -o json")).toContain("COMMIT_DIVERGED");
+  expect(await site.publish(old, "--despite ROLLOUT_UNDECIDED")).toMatch(/^2 .*Allowed choices/su);
+  await site.cli("rollout halt");
+  old.write(crate("web", "unrelated"));
+  expect(await site.publish(old, "--despite COMMIT_DIVERGED")).toMatch(/^6 .*ROLLOUT_UNDECIDED/su);
+});
+
+test("PO-120 a plain publish undoes no commit that comes after it has looked", async () => {
+  const site = await Site.running();
+  const late = site.main.clone().commit(crate("db", "d2"));
+  const confirm = async () => (await site.publish(site.main.commit({}), "--queue")).startsWith("0 ");
+  const said = await site.cli(`config publish --stacks ${late.stacks}`, {}, { canConfirm: true, confirm });
+  expect(said).toMatch(/^6 .*VERSION_OVERTAKEN/su);
+});
+
+test.each([
+  ["file /web", 1],
+  ["command reload", 1],
+  ["command after", 1],
+  ["health it works", 1],
+  ["file /db", 0],
+  ["command apart", 0],
+])("PO-123 a wait without waves, in which %s begins to fail, exits with %i", async (id, code) => {
+  const site = await Site.running();
+  const web = (content: string) => ({
+    "configcrates/web.vgo": `resources:
+      - {file: /web, content: ${content}, notify: [command reload]}
+      - {command: reload, run: "true", refresh_only: true}
+      - {command: after, run: "true", depends_on: [command reload]}
+      - {command: apart, run: "true"}
+      - {health: it works, run: "true"}\n`,
+  });
+  expect(await site.publish(site.main.commit(web("w2")), "--now --wait")).toMatch(/^0 /u);
+  // Most machines have the base, and are to be compared with that.
+  await site.publish(site.main.commit(web("w3")), "");
+  site.fleet.machine("a").broken = id;
+  const said = await site.publish(site.main, "--now --wait");
+  expect(said).toMatch(code === 0 ? /^0 .*Failing: a\./su : /^1 .*a\.example\.com: .*VERSION_FAILING.* 1 machine/su);
+  expect(await site.publish(site.main.commit(web("w4")), "--now --wait")).toMatch(/^0 /u);
 });
 
 test("a commit that changes no policy ends no halt, and waits for the hurt machine to reboot", async () => {

@@ -121,6 +121,18 @@ test("the check fails at a halt without quoting a machine, and warns of a bolt t
   expect(hold?.next).toContain("vigocli rollout skip west-1");
 });
 
+test.each<Partial<RolloutStatus>>([
+  { heldBy: ["west-1"] },
+  { unfitCanaries: [envoyReport(1).hostname] },
+  { frozenBy: ["f"] },
+  haltedRollout,
+])("WV-132 a bolt that is cut off advises neither a skip nor a staged publish (%#)", (state) => {
+  const advice = (more: object) =>
+    rolloutFindings(statusReport({ rollout: { ...running, ...state, ...more } }))[0]?.next;
+  expect(advice({})).toMatch(/skip|--staged/u);
+  expect(advice({ isCutOff: true })).not.toMatch(/skip|--staged|--now/u);
+});
+
 test.each([
   [{ lacksBase: true }, /Then run `vigocli config rollback` with a version .* or publish a fix/u],
   [{ base: null }, /Then publish a fix/u],
@@ -224,6 +236,8 @@ test("--wait reads the last run of a failing machine once, by its number, and as
     (verb, input) => {
       if (verb === "rollout-abort") return json({ type: "published", ...told });
       if (verb === "runs") return json({ type: "runs", runs, ...page });
+      if (verb === "run-failing")
+        return json({ type: "run-failing", envoys: [], total: 0, publish: null, more: false, ...page });
       if (verb === "run-show") {
         const run = runs.find(({ number }) => number === (input as { number: number }).number);
         const refusal = { code: "RUN_UNKNOWN", message: "It is gone." } as const;
@@ -242,7 +256,7 @@ test("--wait reads the last run of a failing machine once, by its number, and as
   expect(`${code} ${err}`).toMatch(/^0 .*Waiting for .*have version 13/su);
   expect(polls).toBe(3);
   const read = [2, 9, 3].map((number) => ({ verb: "run-show", input: { number } }));
-  expect(asked.filter(({ verb }) => verb.startsWith("run"))).toMatchObject(read);
+  expect(asked.filter(({ verb }) => verb === "runs" || verb === "run-show")).toMatchObject(read);
 });
 
 test("--wait without waves ends with 7 once another version is live", async () => {

@@ -6,6 +6,7 @@ import type { FleetRow } from "../../../../../src/core/fleet-model/fleet-row.ts"
 import { required } from "../../../../../src/core/kernel/assert.ts";
 import { encodePolicy } from "../../../../../src/core/policy/codec.ts";
 import type { AdminAnswer } from "../../../../../src/core/protocol/admin.ts";
+import type { Overriding } from "../../../../../src/core/protocol/overrides.ts";
 import type { RolloutPreview } from "../../../../../src/core/protocol/rollouts.ts";
 import { canaryRank, noEarlierRollouts } from "../../../../../src/core/rooms/policy/canary-ranks.ts";
 import { hostOf } from "../../../../support/harness-agents.ts";
@@ -56,10 +57,12 @@ function halted(): RolloutHarness {
 }
 
 /** Publishes this text with an unrelated crate. */
-function merge(fleet: RolloutHarness, says: string): AdminAnswer {
+function merge(fleet: RolloutHarness, says: string, overriding: Overriding = {}): AdminAnswer {
   const { crates, ...rest } = policySaying(says);
   const policy = encodePolicy({ ...rest, crates: [...crates, { name: "other", variables: [], resources: [] }], plan });
-  return fleet.bolt("west").execute({ type: "config-publish", policy, comment: "", dryRun: false, stacks: "checked" });
+  return fleet
+    .bolt("west")
+    .execute({ type: "config-publish", policy, comment: "", dryRun: false, stacks: "checked", ...overriding });
 }
 
 test("WV-125 the machine of a halt is the canary of every successor, and the publish says so", () => {
@@ -94,7 +97,11 @@ test.each<[string, (fleet: RolloutHarness) => unknown]>([
   takeAway(fleet);
   fleet.pass(5);
   expect(merge(fleet, "bad")).toMatchObject({ refusal: { code: "ROLLOUT_UNDECIDED" } });
-  expect(previewIn(merge(fleet, "fixed")).afterHalt).toEqual({ version: 2, machines: 0, hostnames: [] });
+  expect(previewIn(merge(fleet, "fixed", { despite: ["BOLT_CUT_OFF"] })).afterHalt).toEqual({
+    version: 2,
+    machines: 0,
+    hostnames: [],
+  });
 });
 
 test.each(["fails", "dies"] as const)(

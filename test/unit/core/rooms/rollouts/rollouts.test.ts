@@ -273,7 +273,7 @@ test("WV-109 a latecomer and the machines of a bolt that was left out go with th
 test("a bolt that has come back is no longer called left out", () => {
   const fleet = new RolloutHarness({ west: ["a"], east: ["b"] });
   fleet.connect("east", false);
-  fleet.publish("west", "new", inOrder);
+  fleet.publish("west", "new", inOrder, { despite: ["BOLT_CUT_OFF"] });
   expect(fleet.status("west").leftOut).toEqual(["east"]);
   fleet.connect("east", true);
   fleet.pass(2);

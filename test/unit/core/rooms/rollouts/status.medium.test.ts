@@ -50,7 +50,7 @@ function finishedWithoutEast(): RolloutHarness {
   fleet.publish("west", "new", tolerant);
   fleet.pass(1);
   fleet.connect("east", false);
-  fleet.bolt("west").execute({ type: "rollout-skip", bolt: "east", dryRun: false });
+  fleet.bolt("west").execute({ type: "rollout-skip", bolt: "east", despite: ["BOLT_CUT_OFF"], dryRun: false });
   finish(fleet);
   fleet.connect("east", true);
   fleet.harness.run(6_000);
