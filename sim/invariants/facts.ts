@@ -7,6 +7,7 @@ import { hasDeparted } from "../../src/core/roster/view.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { Side } from "../world/sides.ts";
 import type { SimWorld } from "../world/world.ts";
+import type { Holders } from "../world/confirmations.ts";
 
 /** A row that a bolt acknowledged to its operator. */
 interface Acknowledged {
@@ -16,8 +17,8 @@ interface Acknowledged {
   readonly row: RowId;
   /** The key that the row admits; null for other rows. */
   readonly admits: BoltId | null;
-  /** See `witnessesOf`. */
-  readonly witnesses: readonly SimProcess[];
+  /** As of the answer; null unless that said that a second disk has the row. */
+  readonly holders: Holders | null;
 }
 
 export interface Confirmed extends Acknowledged {
@@ -85,17 +86,19 @@ export class Facts {
     return (this.restoredUs.get(server) ?? -1) >= sinceUs || this.hasClone(server);
   }
 
-  /** Whether an order with these witnesses has to outlast its bolt, because none of them is lost too. */
-  mustOutlast(witnesses: readonly SimProcess[], side: Side): boolean {
-    return witnesses.length > 0 && !witnesses.some((one) => this.#isLost(one, side) || this.hasClone(one));
+  /** Whether an order has to outlast its bolt, because no other disk that had it at the answer has been lost since. */
+  mustOutlast({ holders, atUs }: Confirmed, side: Side): boolean {
+    const isLost = ([one, restores]: readonly [SimProcess, number]): boolean =>
+      this.#isAway(one, side) || one.disk.restores > restores || this.mayHaveForgotten(one, atUs);
+    return holders !== null && ![...holders].some(isLost);
   }
 
-  #isLost(one: SimProcess, { servers }: Side): boolean {
+  #isAway(one: SimProcess, { servers }: Side): boolean {
     const hasLeft = servers.some((other) => {
       const view = other.bolt()?.roster.view();
       return view !== undefined && hasDeparted(view, one.id);
     });
-    return !servers.includes(one) || isGone(one) || one.disk.restores > 0 || this.restoredUs.has(one) || hasLeft;
+    return !servers.includes(one) || isGone(one) || hasLeft;
   }
 
   /**
@@ -104,7 +107,8 @@ export class Facts {
    */
   mayHaveKeptToItself(by: SimProcess, atUs: number | undefined, side: Side): boolean {
     const { processes, calm } = this.#world;
-    const isLost = (one: SimProcess): boolean => this.#isLost(one, side);
+    const isLost = (one: SimProcess): boolean =>
+      this.#isAway(one, side) || one.disk.restores > 0 || this.restoredUs.has(one);
     if (!isLost(by)) return false;
     if (atUs === undefined || !calm.hadTimeToSpread(atUs)) return true;
     const peers = this.confirmed.find((one) => one.by === by && one.atUs === atUs)?.peers ?? [];

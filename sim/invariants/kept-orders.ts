@@ -26,7 +26,7 @@ export function keptOrders(stage: Stage, facts: Facts): Oracle {
 
   /** The preconditions for blaming a member that lacks a row. */
   function mustHold(member: SimProcess, roster: Roster, confirmed: Confirmed, side: Side): boolean {
-    const { by, row, witnesses } = confirmed;
+    const { by, row } = confirmed;
     // Other bolts ignore one that left or was removed, so it cannot pass the row on.
     const all = world.processes.filter((one) => one.bolt()?.roster.get(row) !== undefined && !isGone(one));
     const holders = all.filter((one) => !side.apart.includes(one));
@@ -39,8 +39,8 @@ export function keptOrders(stage: Stage, facts: Facts): Oracle {
       judges("I2 a missing row was not undone", !isUndone, "undone-order-not-listed", [member]) &&
       judges(
         "I2 a missing row was passed on",
-        isHeld || facts.mustOutlast(witnesses, side) || !mayBeUnheard(confirmed, roster, side),
-        witnesses.length === 0 ? "order-not-passed-on" : "both-disks-lost",
+        isHeld || facts.mustOutlast(confirmed, side) || !mayBeUnheard(confirmed, roster, side),
+        confirmed.holders === null ? "order-not-passed-on" : "both-disks-lost",
         [by],
       ) &&
       judges("I2 a missing row is at a bolt that still dials", !isSevered, "sides-removed-each-other", [

@@ -27,7 +27,7 @@ import { Strikes } from "./strikes.ts";
 import { Reach } from "../figures/reach.ts";
 import { FigureWatch } from "../figures/watch.ts";
 import { ConvergenceWatch } from "./convergence.ts";
-import { answerText, unconfirmedBy, witnessesOf } from "../world/confirmations.ts";
+import { answerText, holdersOf, isOnSecondDisk, unconfirmedBy } from "../world/confirmations.ts";
 
 /** The answer to an operator; `no process` when the bolt was down. */
 export type OperatorAnswer = AdminAnswer | { readonly type: "no process" };
@@ -205,10 +205,11 @@ export class ScenarioRun {
   #passToChecker(by: SimProcess, request: AdminRequest, answer: AdminAnswer): void {
     this.checker.onText(by, JSON.stringify(answer));
     const genesis = by.bolt()?.roster.view().genesis ?? null;
+    const { processes } = this.world;
     const promise = (what: string, row: RowId | null, admits: BoltId | null): void => {
-      const witnesses = witnessesOf(answer, by, this.world.processes);
-      if (row !== null)
-        this.checker.facts.acknowledge({ what: `${what} on ${by.name}`, by, genesis, row, admits, witnesses });
+      if (row === null) return;
+      const holders = isOnSecondDisk(answer, by, processes) ? holdersOf(row, by, processes) : null;
+      this.checker.facts.acknowledge({ what: `${what} on ${by.name}`, by, genesis, row, admits, holders });
     };
     switch (answer.type) {
       case "founded":
@@ -236,7 +237,7 @@ export class ScenarioRun {
         if (answer.dryRun) return;
         for (const envoy of this.world.envoys.filter(({ id }) => id === answer.envoy)) {
           envoy.removedPlacement = envoy.placement();
-          envoy.isRemovalConfirmed = witnessesOf(answer, by, this.world.processes).length > 0;
+          envoy.isRemovalConfirmed = isOnSecondDisk(answer, by, processes);
         }
         return;
       case "removed":

@@ -1,4 +1,5 @@
 /** What the answer to an order promises about other disks than that of its bolt. */
+import type { RowId } from "../../src/core/kernel/id.ts";
 import type { AdminAnswer } from "../../src/core/protocol/admin.ts";
 import type { SimProcess } from "./process.ts";
 
@@ -25,19 +26,28 @@ export function unconfirmedBy(answer: AdminAnswer | { readonly type: "no process
   return "unconfirmed" in answer ? answer.unconfirmed.map(({ name }) => name) : [];
 }
 
-/**
- * The other members, at the moment of this answer, of which at least one has to have the order. There are none if it is
- * unconfirmed or never waits, or if the bolt may have had nobody to wait for.
- */
-export function witnessesOf(answer: AdminAnswer, by: SimProcess, all: readonly SimProcess[]): readonly SimProcess[] {
+/** Whether the answer says that another member has the order. It does not if the bolt may have had nobody to wait for. */
+export function isOnSecondDisk(answer: AdminAnswer, by: SimProcess, all: readonly SimProcess[]): boolean {
   const view = by.bolt()?.roster.view();
   // For 0.6.0, which confirms what only its own disk has.
-  if (view === undefined || by.build.release !== "current" || !waiting.has(answer.type)) return [];
-  const others = all.filter(({ id }) => id !== by.id && view.byId.get(id)?.standing.status === "member");
+  if (view === undefined || by.build.release !== "current" || !waiting.has(answer.type)) return false;
   const isAwaited = ({ id, config, disk }: SimProcess): boolean =>
-    !view.fenced.has(id) && config.policyAccept === null && disk.saved().rows.length > 0;
+    id !== by.id &&
+    view.byId.get(id)?.standing.status === "member" &&
+    !view.fenced.has(id) &&
+    config.policyAccept === null &&
+    disk.saved().rows.length > 0;
   const isLeftBehind = answer.type === "published" && (answer.behind?.bolts.length ?? 0) > 0;
-  return unconfirmedBy(answer).length === 0 && !isLeftBehind && others.some(isAwaited) ? others : [];
+  return unconfirmedBy(answer).length === 0 && !isLeftBehind && all.some(isAwaited);
+}
+
+/** The other servers whose disks have a row, each with how often its disk has been replaced so far. */
+export type Holders = ReadonlyMap<SimProcess, number>;
+
+export function holdersOf(row: RowId, by: SimProcess, all: readonly SimProcess[]): Holders {
+  const has = ({ id, disk }: SimProcess): boolean =>
+    id !== by.id && disk.saved().rows.some(({ message }) => message.id === row);
+  return new Map(all.filter(has).map((one) => [one, one.disk.restores]));
 }
 
 /** The line of a run's log for an answer. */

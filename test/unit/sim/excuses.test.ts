@@ -56,7 +56,7 @@ test("SM-9 order-not-passed-on excuses only an order that had no time to spread"
             genesis: by.genesis() as never,
             row,
             admits: null,
-            witnesses: [],
+            holders: null,
           });
       },
     );

@@ -118,7 +118,7 @@ test("SM-9 I2 I10 a promise that is not kept and a secret that shows are reporte
     genesis,
     row: "f".repeat(64) as never,
     admits: null,
-    witnesses: [],
+    holders: null,
   });
   checker.facts.addSecret("name of b1", toHex(new Uint8Array([7])));
   checker.onText(b1, "the secret is 07");

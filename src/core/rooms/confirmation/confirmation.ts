@@ -170,8 +170,8 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
     else this.#ask(wait, bolt, asked, ctx);
   }
 
-  #mayAnswer(bolt: BoltId, { links, now }: World): boolean {
-    return links.has(bolt) || toMs(now) < this.#state.dialingUntilMs;
+  #mayAnswer(bolt: BoltId, { links, now, roster }: World): boolean {
+    return links.has(bolt) || (toMs(now) < this.#state.dialingUntilMs && !roster.view().fenced.has(bolt));
   }
 
   #isGivenUp(wait: Wait, bolt: BoltId, { setback }: Asked, world: World): boolean {
@@ -210,14 +210,15 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
 
 /**
  * The other members that can take an order. The standby and the other keepers come first, because they are asked for
- * what this bolt had once it is gone.
+ * what this bolt had once it is gone. The disk of a bolt that is declared dead may be wiped at any time.
  */
-function membersFor({ answer }: CarriedOut, world: World): readonly BoltId[] {
+function membersFor({ answer, needs }: CarriedOut, world: World): readonly BoltId[] {
   const { self, roster } = world;
-  const { members, standbys, byId } = roster.view();
+  const { members, standbys, byId, fenced } = roster.view();
   if (self === null || members.length === 0) return [];
   const tooOld = answer.type === "published" ? (answer.behind?.bolts ?? []) : [];
   const all = new Set([standbys.get(self) ?? self, ...keepersOf(self, world), ...members.map(({ id }) => id)]);
+  if (needs === "one") for (const bolt of fenced.keys()) all.delete(bolt);
   // The successor of a bolt that leaves has not joined yet.
   return [...all].filter(
     (bolt) => bolt !== self && bolt !== successorOf(self, byId) && !tooOld.includes(nameOf(world, bolt)),

@@ -20,10 +20,10 @@ export const callTimeout: Micros = ofMs(3_000);
 const batchesMax = 16;
 /** A request with so many digests is too small to wait behind the files on the bulk connection. */
 const polledMax = 24;
-/** A member that lacks a policy after so many rounds is asked whether it accepts this bolt's at all. */
+/** Every so many rounds, a member that lacks a policy is asked whether it accepts this bolt's at all. */
 const patientRounds = 5;
 /** The refusals of a member that is overloaded, or has yet to get earlier rows or this bolt's admission. */
-const passing: ReadonlySet<string> = new Set(["BUSY", "ROWS_WAIT", "NOT_A_MEMBER"]);
+const passing: ReadonlySet<string> = new Set(["BUSY", "PEER_BUSY", "ROWS_WAIT", "NOT_A_MEMBER"]);
 
 /** The requests of the next round. */
 export function nextRound({ order }: Wait, asked: Asked): (readonly [Question["about"], PeerRequest])[] {
@@ -34,7 +34,7 @@ export function nextRound({ order }: Wait, asked: Asked): (readonly [Question["a
     const batch = digests.slice(at, at + checkedFilesMax);
     round.push([batch, { type: "check-files", digests: batch }]);
   }
-  if (++asked.rounds === patientRounds && order.files !== undefined && asked.requests.size > 0)
+  if (++asked.rounds % patientRounds === 0 && order.files !== undefined && asked.requests.size > 0)
     round.push(["accepts", { type: "rollout-reports", reports: [], wanted: [] }]);
   asked.setback = null;
   return round;

@@ -54,6 +54,7 @@ const skippedTexts: Readonly<Record<Skipped["why"], string>> = {
   "last-seen-unknown": "no running bolt can tell the time of the last check-in",
 };
 
+const batchSize = 16;
 const namedMax = 3;
 
 export function removalOptions(command: Command): Command {
@@ -137,23 +138,32 @@ async function silentSince(session: Session, name: string): Promise<number | nul
   }
 }
 
-/** Removes each envoy, and goes on when one is refused. Stops with `lost` when the server no longer answers. */
+/**
+ * Removes the envoys in batches, since each answer waits for the other bolts, and goes on when one is refused. Stops with
+ * `lost` when the server no longer answers.
+ */
 async function removeAll(
   session: Session,
   envoys: readonly Removal[],
   dryRun: boolean,
 ): Promise<{ readonly removals: readonly Removal[]; readonly lost: ClientRefused | null }> {
   const removals: Removal[] = [];
-  for (const one of envoys) {
+  const remove = async (one: Removal): Promise<Removal | ClientRefused> => {
     try {
       await session.ask("envoy-remove", { envoy: one.envoy, dryRun });
-      removals.push(one);
+      return one;
     } catch (caught) {
-      if (caught instanceof ClientRefused) return { removals, lost: caught };
+      if (caught instanceof ClientRefused) return caught;
       if (!(caught instanceof Refused)) throw caught;
       const { code, message } = caught.refusal;
-      removals.push({ ...one, refusal: { code, message } });
+      return { ...one, refusal: { code, message } };
     }
+  };
+  for (let at = 0; at < envoys.length; at += batchSize) {
+    const results = await Promise.all(envoys.slice(at, at + batchSize).map(remove));
+    removals.push(...results.flatMap((one) => (one instanceof ClientRefused ? [] : one)));
+    const lost = results.find((one) => one instanceof ClientRefused);
+    if (lost !== undefined) return { removals, lost };
   }
   return { removals, lost: null };
 }

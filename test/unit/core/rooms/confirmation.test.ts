@@ -127,6 +127,30 @@ test("BO-102 a member that is declared dead is not waited for, and neither is on
   expect(order(harness, own, pin).lacking).toEqual([]);
 });
 
+test("BO-101 the disk of a bolt that is declared dead confirms nothing, although it runs", () => {
+  const { harness, own, other } = linked("abc", {}, ({ script }) =>
+    script.write("a", { kind: "takeover", target: keyOf("c") }),
+  );
+  other.crash();
+  expect(order(harness, own, pin).lacking).toEqual(["b unreachable"]);
+});
+
+test("BO-101 a member whose stream is busy is asked again", () => {
+  const { harness, own, other } = linked("ab");
+  harness.responders.set(other.id, ({ end }) => {
+    harness.responders.delete(other.id);
+    end({ ok: true, reply: { type: "refused", refusal: { code: "PEER_BUSY", message: "" }, row: null } });
+  });
+  expect(order(harness, own, pin).lacking).toEqual([]);
+});
+
+test("BO-102 an unfreeze names the member that stays frozen because it does not accept this bolt's orders", () => {
+  const { harness, own, other } = linked("abc", { c: { policyAccept: ["a"] } });
+  order(harness, own, freeze);
+  const unfreeze = { type: "unfreeze", which: null, all: true, dryRun: false } as const;
+  expect(order(harness, other, unfreeze).lacking).toEqual(["c behind"]);
+});
+
 test("BO-101 an order just after a start waits a moment for the first link", () => {
   const { harness, own } = linked("ab");
   own.restart();

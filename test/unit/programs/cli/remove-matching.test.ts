@@ -107,11 +107,10 @@ test("CL-3 at a terminal the question says whom it is about, and no leaves all o
 });
 
 test("one refusal does not keep the others; a server that is gone ends it with what was done", async () => {
-  const answers = fleet([9, 9, 9]);
   const failing =
-    (error: Error): Answers =>
+    (error: Error, answers = fleet([9, 9, 9])): Answers =>
     (verb, input) => {
-      if (verb === "envoy-remove" && (input as { envoy: string }).envoy.endsWith("1")) throw error;
+      if (verb === "envoy-remove" && (input as { envoy: string }).envoy.endsWith("01")) throw error;
       return answers(verb, input);
     };
   const refused = new Refused({ code: "OWNER_UNAVAILABLE", message: "west-1 does not answer." });
@@ -121,9 +120,9 @@ test("one refusal does not keep the others; a server that is gone ends it with w
   expect(one.out).toMatch(/^web-1\S+ .* OWNER_UNAVAILABLE$/mu);
   expect(one.err).toMatch(/OWNER_UNAVAILABLE: 1 envoy of 3 could not be removed\. .*web-1\./su);
   const gone = new ClientRefused({ code: "NO_ANSWER", message: "The server does not answer." });
-  const all = await runAt("envoys remove --since 7d --yes", failing(gone));
+  const all = await runAt("envoys remove --since 7d --yes", failing(gone, fleet(Array(20).fill(9))));
   expect(all.code).toBe(5);
-  expect(removedIn(all.asked)).toEqual([0, 1]);
+  expect(removedIn(all.asked)).toHaveLength(16);
   expect(all.out).toContain("web-0");
 });
 
