@@ -36,19 +36,24 @@ const risks: Readonly<Record<string, string>> = {
 };
 
 const namedMax = 10;
-const ifGone = "If a bolt is gone for good, run vigocli spanner bolt drain NAME --dead";
 
 export function unconfirmedText(verb: string, bolts: readonly NamedBolt[]): { message: string; next: string } {
   const more = bolts.length > namedMax ? `; and ${bolts.length - namedMax} more` : "";
   const who = bolts.slice(0, namedMax).map(unheardText).join("; ") + more;
+  const gone = bolts.length === 1 ? bolts[0]?.name : "NAME";
+  // A bolt that has left can declare nobody dead.
+  const ifGone = verb === "leave" ? "" : `. If a bolt is gone for good, run vigocli spanner bolt drain ${gone} --dead`;
   const risk = risks[verb];
+  // Only the bolt that made an invite can revoke it.
+  const meanwhile =
+    verb === "invite-revoke" ? "such a bolt" : "if such a bolt is running, give the order there too. Otherwise it";
   if (risk !== undefined)
     return {
       message: `The order is in force here, but not every bolt has confirmed it: ${who}. ${risk}`,
-      next: `if such a bolt is running, give the order there too. Otherwise it gets the order when it is back. ${ifGone}`,
+      next: `${meanwhile} gets the order when it is back${ifGone}`,
     };
   return {
     message: `The order is in force here, but no other bolt has confirmed it: ${who}. It would be lost with this server's disk.`,
-    next: `keep this server running, so that it passes the order on once it can. For the cause, run vigocli doctor. ${ifGone}`,
+    next: `keep this server running, so that it passes the order on once it can. For the cause, run vigocli doctor${ifGone}`,
   };
 }

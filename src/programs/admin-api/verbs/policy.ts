@@ -687,5 +687,6 @@ export async function targetOf(
     return refused({ code: "ENVOY_REMOVED", message: "An operator removed this envoy from the fleet.", value, next });
   if (found !== null) return done({ on: { envoy: found.envoy, hostname: found.hostname, bolt: found.bolt } });
   const others = missing.length === 0 ? "" : `, unless one that did not answer: ${missing.join(", ")}`;
-  return refused({ code: "ENVOY_UNKNOWN", message: `No bolt has an envoy of this name or key${others}.`, value, next });
+  const code = missing.length === 0 ? "ENVOY_UNKNOWN" : "ANSWERS_MISSING";
+  return refused({ code, message: `No bolt has an envoy of this name or key${others}.`, value, next });
 }

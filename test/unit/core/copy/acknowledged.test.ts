@@ -227,5 +227,5 @@ test("SB-35 a token that is spent in the copy lets nobody in while a restarted s
   opening.perform();
   harness.run(1_100);
   expect(replies).toMatchObject([{ type: "wait", refusal: { code: "BUSY" } }]);
-  expect(JSON.stringify(standby.askAsAgent(envoyOf("a-other"), enroll("a-other")))).toContain("uses are spent");
+  expect(JSON.stringify(standby.askAsAgent(envoyOf("a-other"), enroll("a-other")))).toContain("spent");
 });

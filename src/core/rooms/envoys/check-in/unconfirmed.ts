@@ -20,7 +20,7 @@ import { hasDeparted } from "../../../roster/view.ts";
 import type { CallId, World } from "../../context.ts";
 import { missingBolts, type MemberReply } from "../../gather.ts";
 import { whyNoWrites } from "../../storage.ts";
-import { heldRecords, takenElsewhere } from "../records/lookup.ts";
+import { heldRecords, takenElsewhere, whyUnsure } from "../records/lookup.ts";
 import { arrivedState } from "../records/placement-transitions.ts";
 import { isFull, mustWait, writeRecord } from "../records/record-writer.ts";
 import * as refusals from "../refusals.ts";
@@ -178,7 +178,7 @@ export function onUnconfirmedFound(
 ): void {
   const found = heldRecords(replies).filter(({ hostname }) => hostname === (only ?? hostname));
   const [first] = found;
-  if (first === undefined) return ctx.refuse(call, nobodyWaits(text, missingBolts(replies, "located", ctx.world)));
+  if (first === undefined) return ctx.refuse(call, whyUnsure(text, replies, ctx.world) ?? nobodyWaits(text));
   const { size } = new Set(found.map(({ envoy, hostname }) => `${envoy} ${hostname}`));
   if (size > 1) return ctx.refuse(call, refusals.envoyAmbiguous(text, size));
   const key = { envoy: first.envoy, hostname: first.hostname, dryRun };
@@ -203,7 +203,7 @@ export function admitHere(
   const isLifted = record?.state.type === "removed" && highest !== undefined && isUndone(highest, world);
   const known = record === undefined || isLifted ? null : placementOf(record);
   if (waiting?.hostname !== hostname || (known !== null && comparePlacements(known, waiting.placement) > 0))
-    return replyAdmitted(caller, nobodyWaits(hostname, []), ctx);
+    return replyAdmitted(caller, nobodyWaits(hostname), ctx);
   const noRoom = isFull(room) ? refusals.tooManyEnvoys : mustWait(room, envoy) ? refusals.busy : null;
   const refusal = conflictOf(room, waiting, world) ?? whyNoWrites(world) ?? noRoom;
   if (refusal !== null || dryRun) return replyAdmitted(caller, refusal, ctx);
@@ -230,8 +230,7 @@ export function whyNoneAdmitted(replies: readonly MemberReply[], world: World): 
   return refusal ?? refusals.boltUnavailable(missingBolts(replies, "accepted", world).join(", "));
 }
 
-function nobodyWaits(text: string, missing: readonly string[]): Refusal {
-  const unasked = missing.length === 0 ? "" : `; ${missing.join(", ")} did not answer`;
-  const message = `No machine of this name or key waits to be admitted${unasked}.`;
+function nobodyWaits(text: string): Refusal {
+  const message = "No machine of this name or key waits to be admitted.";
   return { code: "ENVOY_UNKNOWN", message, value: text, next: "vigocli envoys expected" };
 }

@@ -306,7 +306,7 @@ function judgeEnrollmentToken(
     return refusals.counting;
   }
   if (spent < count || hasForgottenUse(room, newcomer, world)) return null;
-  return refusals.enrollmentTokenRefused(`all ${count} of its uses are spent`);
+  return refusals.enrollmentTokenRefused(count === 1 ? "its one use is spent" : `all ${count} of its uses are spent`);
 }
 
 /** Why the token does not give this hostname to this key. */

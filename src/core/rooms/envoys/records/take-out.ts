@@ -16,7 +16,7 @@ import { nameOf } from "../../../roster/names.ts";
 import type { CallId, CallOutcome, World } from "../../context.ts";
 import { missingBolts, type MemberReply } from "../../gather.ts";
 import { whyNoWrites } from "../../storage.ts";
-import { latestRecords, heldRecords, meantBy, locateQuestion, type HeldRecord } from "./lookup.ts";
+import { latestRecords, heldRecords, meantBy, locateQuestion, whyUnsure, type HeldRecord } from "./lookup.ts";
 import { removedRecord } from "./placement-transitions.ts";
 import { writeRecord } from "./record-writer.ts";
 import * as refusals from "../refusals.ts";
@@ -44,7 +44,8 @@ export function onTakeOutLookedUp(
   const replies = meantBy(received, text, ctx.world);
   const [first, ...others] = latestRecords(replies);
   const caller = { type: "admin", call } as const;
-  if (first === undefined) return refuse(caller, refusals.noEnvoyFound(text, missing), ctx);
+  if (first === undefined)
+    return refuse(caller, whyUnsure(text, received, ctx.world) ?? refusals.noEnvoyFound(text, missing), ctx);
   if (others.length > 0) return refuse(caller, refusals.envoyAmbiguous(text, others.length + 1), ctx);
   if (kind === "replace" && isEphemeral(first)) return refuse(caller, refusals.ephemeralReplace(first.hostname), ctx);
   // A machine whose removal a cut has undone may be removed again before it is back.

@@ -212,6 +212,7 @@ test("a cascade names the bolt that did not confirm the revocation of an enrollm
   expect((await east.revoke({ cascade: true })).made).toMatchObject([{ state: "revoked", why: null }]);
   await east.owner("admin", "bob");
   await east.envoyToken("bob", "*");
+  harness.run(3_000);
   harness.setLink(east.bolt, west.bolt, false);
   const { err } = await east.cli("auth token revoke bob --cascade --yes");
   expect(err).toMatch(/revoked too:\n +enrollment token .* may still work on west, which did not confirm/u);

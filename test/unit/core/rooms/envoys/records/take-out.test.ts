@@ -34,6 +34,12 @@ test("PL-19 PL-6 an envoy is taken out at a third bolt, and its agent's receipt 
   expect(verdict.run.bolt("b1").bolt()?.counters().envoys).toBe(0);
 });
 
+test("a machine that only a silent bolt knows is not called unknown", () => {
+  const crash = "  - {at: 29s, fault: partition, groups: [[b1, b3], [b2]], until: 60s}";
+  const refused = "expect: [{at: 59s, expect: {answer: out, is: [OWNER_UNAVAILABLE]}}]";
+  expect(playLines([...three, crash, out("45s", "b1", "out"), refused, "settle: 60s"]).violations).toEqual([]);
+});
+
 test("EN-4 T32 a hostname is kept for an envoy that moved; once it is out another key comes in", () => {
   const verdict = playLines([...three, moved, another("70s"), out("100s", "b2", "out"), "settle: 120s"]);
   expect(verdict.violations).toEqual([]);
