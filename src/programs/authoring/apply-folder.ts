@@ -56,7 +56,7 @@ interface Job extends ApplyHost {
   readonly machine: RunTarget & { readonly hostname: Hostname };
   readonly agentState: string;
   readonly line: PolicyLine;
-  /** The ids of the resources whose commands may run; undefined if nobody was asked. */
+  /** The ids of the resources whose commands may run; undefined if there is no need to ask. */
   readonly agreed?: ReadonlySet<string> | undefined;
   /** Gets the ids of the resources whose commands have run. */
   readonly ran: Set<string>;
@@ -108,7 +108,8 @@ export async function applyFolder(folder: string, flags: ApplyFlags, host: Apply
 
 async function askAboutCommands(job: Job, values: EnvoyValues): Promise<Job["agreed"]> {
   const { flags, confirm } = job;
-  if (job.machine.root === null || !flags.commands || flags.yes === true || confirm === undefined) return undefined;
+  if (job.machine.root === null || !flags.commands || flags.yes === true) return undefined;
+  if (confirm === undefined) return new Set();
   const sent = lineResources(job.policy.live.policy, job.line);
   // The run reports a catalog that cannot be filled in.
   const reaching = reachingMachine(unlessRefused(() => fillCatalog(sent.ok ? sent.resources : [], values)) ?? []);
@@ -220,7 +221,8 @@ function localRun(job: Job, turn: Turn | null, standIns: StandInFiles): LocalRun
       id = resourceId(declared);
       const mayRun = flags.commands && agreed?.has(id) !== false;
       if (!mayRun && (declared.kind === "command" || declared.kind === "health")) {
-        const why = whyNotTried(declared, step.ctx.catalog) ?? "you did not agree to run it on this machine";
+        const why =
+          whyNotTried(declared, step.ctx.catalog) ?? "it runs on this machine only if you agree, or with --yes";
         return leftOut(flags.commands ? `under --root, ${why}` : "--no-commands leaves it out");
       }
       const resource = !mayRun && ("check" in declared || "wholeCheck" in declared) ? withoutCheck(declared) : declared;

@@ -25,7 +25,7 @@ async function apply(
   let out = "";
   const write = (text: string): void => onText((out += text));
   const host = { write, warn: write, cancel: new AbortController().signal, ...more };
-  const end = await applyFolder(folder, { root, hostname: "web1", commands: true, ...flags }, host).catch(
+  const end = await applyFolder(folder, { root, hostname: "web1", commands: true, yes: true, ...flags }, host).catch(
     (caught: unknown) => {
       if (caught instanceof Refused) return caught.refusal.code;
       throw caught;
@@ -170,7 +170,7 @@ test("a file that is written once gets a stand-in in a root, and keeps a real se
   expect(readFileSync(join(root, "a"), "utf8")).toBe("real");
 });
 
-test.each([false, true])("a terminal is shown all that would run on the machine, and answers %s", async (answer) => {
+test.each([false, true, null])("all that would run on the machine is shown, and the answer is %s", async (answer) => {
   const machine = tempFolder();
   const touch = (name: string): string => `touch ${machine}/${name}`;
   const folder = policyFolder([
@@ -182,8 +182,10 @@ test.each([false, true])("a terminal is shown all that would run on the machine,
   const root = tempFolder();
   let question = "";
   const confirm = (text: string): Promise<boolean> => Promise.resolve((question += text)).then(() => answer);
-  expect(await apply(folder, root, {}, undefined, { confirm })).toMatchObject({ end: 0 });
-  expect(question.match(/touch \S+/gu)).toEqual(["guard", "run", "health", "check"].map(touch));
+  // Null stands for a script, which cannot be asked.
+  const { end, out } = await apply(folder, root, { yes: undefined }, undefined, answer === null ? {} : { confirm });
+  expect([end, out.includes("with --yes")]).toEqual([0, !answer]);
+  if (answer !== null) expect(question.match(/touch \S+/gu)).toEqual(["guard", "run", "health", "check"].map(touch));
   expect(readdirSync(machine)).toHaveLength(answer ? 4 : 0);
   expect(existsSync(join(root, "a"))).toBe(true);
 });
