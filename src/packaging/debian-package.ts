@@ -17,7 +17,7 @@ type Package = "vigosrv" | "vigo" | "vigocli";
 const withUnits = { shared: ["debian/units.sh"], steps: ["postinst", "prerm", "postrm"] };
 const scripts = {
   vigosrv: withUnits,
-  vigo: withUnits,
+  vigo: { ...withUnits, steps: ["preinst", ...withUnits.steps] },
   vigocli: { shared: [], steps: ["preinst", "postinst", "postrm"] },
 };
 

@@ -1,10 +1,12 @@
 /** A policy that has the agent's own service restarted, under a real systemd. */
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { leavingFileName } from "../../src/programs/agent/state-dir.ts";
 import { expectAnswer } from "../../src/programs/trial/trial.ts";
 import { scriptArguments } from "../support/joined-code.ts";
+import { policyFolder } from "../support/policy-folder.ts";
 import { cli, programs } from "../support/run-program.ts";
 import { SystemdMachine, canRunSystemd } from "../support/systemd-machine.ts";
 import { tempFolder } from "../support/temp-folder.ts";
@@ -96,6 +98,7 @@ test.skipIf(!canRunSystemd)("a restart stays owed if systemctl fails, unless the
         if (shutdown.signal.aborted) console.log("after the stop:", ...words);
         if (isStopped && steps.length > 0) shutdown.abort();
         if (!words.includes("--no-block")) return createProgramRunner(null)(words, how);
+        console.log(words.at(-4));
         return { type: "signal", signal: "SIGTERM", output: "" };
       };
       const refreshes = refreshesInMemory(["service keeper"]);
@@ -114,5 +117,35 @@ test.skipIf(!canRunSystemd)("a restart stays owed if systemctl fails, unless the
     process.execPath,
     ...scriptArguments(program),
   );
-  expect(readFileSync(told, "utf8")).toBe('failed ["service keeper"]\ndone []\n');
+  expect(readFileSync(told, "utf8")).toBe('try-restart\nfailed ["service keeper"]\ntry-restart\ndone []\n');
+});
+
+test.skipIf(!canRunSystemd)("an upgrade of the package starts no stopped agent, unlike an installation", async () => {
+  const machine = await SystemdMachine.start();
+  const sh = (line: string): string => machine.ask("sh", "-ec", line).trim();
+  const unit = "[Unit]\nDefaultDependencies=no\n[Service]\nExecStart=sleep 600\n[Install]\nWantedBy=multi-user.target";
+  sh(`echo '${unit}' > /etc/systemd/system/keeper.service; systemctl enable keeper`);
+  const scripts = ["units.sh", "vigo/steps.sh"].map((name) => `. ${process.cwd()}/src/packaging/debian/${name}`);
+  // The other parts of the script would change this machine.
+  const inert = ["install", "chmod", "adopt_units", "adopt_links", "enable_unit", "remove_bootstrapped"];
+  const stubs = [...inert.map((name) => `${name}() { :; }`), "stray_process() { false; }"];
+  const after = (step: string): string => {
+    // An empty root stands for a machine without the policy-rc.d of containers.
+    const places = `export DPKG_ROOT=${tempFolder()}; upgrading=$DPKG_ROOT/mark`;
+    sh(["name=keeper", ...scripts, ...stubs, places, `preinst ${step}; postinst`].join("\n"));
+    return sh("systemctl show --value --property=MainPID keeper");
+  };
+  expect(after("upgrade")).toBe("0");
+  const first = after("install");
+  expect(new Set(["0", first, after("upgrade")]).size).toBe(3);
+  sh("systemctl kill -s KILL keeper; until systemctl --quiet is-failed keeper; do sleep 0.1; done");
+  expect(after("upgrade")).not.toBe("0");
+});
+
+test("a command makes the same modes under any umask of the agent", () => {
+  const root = tempFolder();
+  const folder = policyFolder([{ command: "c", run: "mkdir made" }]);
+  const words = [process.execPath, programs.vigo, "apply", folder, "--hostname", "web1", "--root", root, "--yes"];
+  execFileSync("sh", ["-c", 'umask 077; exec "$@"', "sh", ...words], { stdio: "pipe" });
+  expect(statSync(join(root, "made")).mode & 0o777).toBe(0o755);
 });

@@ -82,15 +82,16 @@ enable_unit() {
   fi
 }
 
-# Those that are enabled or run. One that fails does not leave the package half installed.
+# $1 is restart, for those that are enabled or run, or try-restart, for those that run or have failed. One that fails
+# does not leave the package half installed.
 restart_units() {
   has_systemd || return 0
   systemctl daemon-reload
   for unit in $(all_units); do
     if grep -q "/$unit\$" /proc/self/cgroup; then
       # The agent upgrades itself by its policy: it waits for apt, so apt must not wait for it.
-      systemctl --no-block restart "$unit"
-    elif ! deb-systemd-invoke restart "$unit"; then
+      systemctl --no-block try-restart "$unit"
+    elif ! deb-systemd-invoke "$(systemctl --quiet is-failed "$unit" && echo restart || echo "$1")" "$unit"; then
       echo "$name: $unit does not start; see: journalctl -u $unit"
     fi
   done

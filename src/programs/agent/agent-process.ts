@@ -264,11 +264,11 @@ export class AgentProcess {
   }
 
   /**
-   * The count of cut-off runs shows whether applying the policy kills the agent. A run that an ordinary shutdown cuts
-   * off is no sign of that, so nothing is saved during one.
+   * The count of cut-off runs shows whether applying the policy kills the agent. A shutdown begins no run, and one
+   * that it lets end is not cut off.
    */
   #saveUnfinished(count: number): void {
-    if (!this.#isStopped) this.#options.host.saveUnfinished(count);
+    if (count === 0 || !this.#isStopped) this.#options.host.saveUnfinished(count);
   }
 
   #onPolicyRefused(refused: RefusedPolicy | null): void {

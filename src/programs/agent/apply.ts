@@ -257,7 +257,9 @@ class ApplyRun {
     const system = { hasSystemd, hasSelinux, family: options.values["envoy.family"], dnf: new Dnf(run, options) };
     const machine = { tree, run, ...system, catalog: this.conditions.catalog, onShell: options.local?.onShell };
     const units = new UnitFiles(machine, refreshes);
-    this.#ctx = { ...machine, units, accounts, apt, sources, downloads, secrets, unchecked, withdrawn };
+    // Such a command has asked systemd itself, so its step is empty.
+    const onEndsAgent = (): void => options.defer(() => Promise.resolve());
+    this.#ctx = { ...machine, onEndsAgent, units, accounts, apt, sources, downloads, secrets, unchecked, withdrawn };
     this.#batches = new PackageBatches(this.#ctx, {
       mayGoEarly: async (one) =>
         !this.conditions.has(one) &&

@@ -32,6 +32,8 @@ Exit codes: 0 done, 1 failed, 2 bad usage or input, 4 refused, 5 no answer in ti
 
 /** This is a function because the built agent is a script, which has no top-level await. */
 export async function runProgram(program: Command): Promise<void> {
+  // Commands and package scripts inherit it, and have to make the same files however the agent was started.
+  process.umask(0o022);
   ignoreClosedOutput();
   readTypedValues(program);
   try {

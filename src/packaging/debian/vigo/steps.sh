@@ -19,6 +19,13 @@ remove_bootstrapped() {
   done
 }
 
+# Only this step can tell an upgrade from an installation after a removal, which has stopped the agent.
+upgrading=/run/vigo.upgrading
+
+preinst() {
+  if [ "$1" = upgrade ]; then touch "$upgrading"; else rm -f "$upgrading"; fi
+}
+
 postinst() {
   [ -e /var/lib/vigo ] || install -d -m 0700 /var/lib/vigo
   # cloud-init may have made the folder for the token file, open to all.
@@ -28,9 +35,12 @@ postinst() {
   enable_unit
   if process=$(stray_process '(vigo(\.mjs)?|agent/main\.js) run '); then
     echo "vigo: not started, because process $process is an agent. Stop that process, then run systemctl start vigo"
+  elif [ -e "$upgrading" ]; then
+    restart_units try-restart
   else
-    restart_units
+    restart_units restart
   fi
+  rm -f "$upgrading"
   remove_bootstrapped
   if [ -z "$(own_units)" ] && [ ! -e /var/lib/vigo/enroll.conf ] && [ ! -e /var/lib/vigo/place ]; then
     echo "vigo: this machine is not enrolled. Next: vigo enroll --token TEXT && systemctl start vigo"

@@ -59,7 +59,7 @@ postinst() {
     [ -n "$(own_units)" ] || set_up
   fi
   enable_timer
-  restart_units
+  restart_units restart
   if has_systemd; then deb-systemd-invoke start "$timer" >/dev/null || true; fi
 }
 

@@ -32,6 +32,8 @@ export interface ResourceContext {
   readonly run: RunProgram;
   /** Called before a shell text of the policy runs. */
   readonly onShell?: (() => void) | undefined;
+  /** Called when a command turns out to stop or restart this agent. */
+  readonly onEndsAgent?: () => void;
   /** Whether systemd is the init process. */
   readonly hasSystemd: boolean;
   /** All resources of this machine. */

@@ -7,6 +7,8 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { issueCa, issueLeaf } from "../../../../src/adapters/crypto/certificate.ts";
 import { createTlsKey, keyPem } from "../../../../src/adapters/crypto/tls-key.ts";
+import { createEd25519 } from "../../../../src/adapters/crypto/ed25519.ts";
+import { envoyTlsOf } from "../../../../src/adapters/crypto/envoy-certificate.ts";
 import { pinOf } from "../../../../src/adapters/crypto/pin.ts";
 import { openTls, type TlsPaths } from "../../../../src/adapters/crypto/tls.ts";
 import { refusalOfAsync } from "../../../support/refusal-of.ts";
@@ -219,4 +221,11 @@ test("the advice for an empty file keeps the license, and the pin where its key 
     expect(caPin, name).toEqual(made.caPin);
     expect(pin === made.pin, name).toEqual(name !== "keyFile");
   }
+});
+
+test("an agent's certificate has its lengths in the shortest form, as DER demands", () => {
+  const { cert } = envoyTlsOf(createEd25519().generate(new Uint8Array(32)));
+  const bytes = Buffer.from(cert.replaceAll(/-----.*/gu, ""), "base64");
+  expect(bytes.subarray(0, 8).toString("hex")).toMatch(/^30(?:81[89a-f].|8201..)30(?:[0-7].|81[89a-f].)/u);
+  expect(new X509Certificate(cert).raw).toEqual(bytes);
 });

@@ -12,6 +12,7 @@ import { catalogFingerprint } from "../../../../src/core/policy/live.ts";
 import { createLoggers } from "../../../../src/adapters/os/log.ts";
 import { encodeAgentReply } from "../../../../src/core/wire/agent-frames.ts";
 import { signFallback } from "../../../../src/core/wire/statements.ts";
+import { counts } from "../../../support/agent-harness.ts";
 import { enrolledState, owner } from "../../../support/enrolled-state.ts";
 import { genesis } from "../../../support/peer-ends.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
@@ -125,6 +126,32 @@ test("EV-15 a process that dies in a run leaves word of it, and the next one wai
   state.saveUnfinished(0);
   mkdirSync(join(state.folder, "unfinished", "x"), { recursive: true });
   expect(await lives()).toBe("asks, applies after 0");
+});
+
+test("EV-15 a run that ends during an orderly stop leaves no word of a crash", async () => {
+  const state = enrolled();
+  const catalog = { fingerprint: "", bytes: encodeCatalog([]) };
+  state.saveWork({ policy: { version: 1, catalog }, queue: [], last: null });
+  const times = { startedMs: 5, tookMs: 6 };
+  const run = { fingerprint: "ab".repeat(16), policyVersion: 1, ...times, ...counts(0), outcomes: [], error: null };
+  let endRun = (): void => undefined;
+  const ended = new Promise<void>((resolve) => (endRun = resolve));
+  const { process } = startAgent({
+    state,
+    log,
+    enrollment: null,
+    isOnce: true,
+    openConnections: () => ({ send: async () => ({ ok: false, why: "unreachable", detail: "" }), close: () => {} }),
+    apply: ({ trigger }) => ended.then(() => ({ applied: { ...run, trigger }, endsAgent: false })),
+    onStep: () => undefined,
+    onApplied: () => undefined,
+    onFailed: () => undefined,
+  });
+  await expect.poll(() => state.loadUnfinished()).toBe(1);
+  const stopped = process.stop();
+  endRun();
+  await stopped;
+  expect(state.loadUnfinished()).toBe(0);
 });
 
 test("the status names the version that runs after the guard has taken one back", () => {

@@ -57,7 +57,7 @@ async function askGuards(
 async function runCommand(resource: CommandResource, ctx: ResourceContext): Promise<void> {
   const result = await runInFolder(resource.run, resource, ctx, { isChange: true });
   // The command is stopping or restarting this very agent, and can finish only after the agent has ended.
-  if (result.type === "awaits-agent") return;
+  if (result.type === "awaits-agent") return ctx.onEndsAgent?.();
   requireEnded(result);
   if (result.type === "exit" && result.code === 0) return;
   const code = result.type === "timed-out" ? "COMMAND_LATE" : "COMMAND_FAILED";

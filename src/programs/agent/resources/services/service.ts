@@ -66,6 +66,8 @@ export async function checkService(
   const differs = { type: "differs", summary, serviceBefore, pretend: () => ctx.units.oweLoad() } as const;
   if (runningChanges.length === 0) return { ...differs, isQuiet: endsAtBoot || verbs.length === 0, apply: change };
   if (!unit.isOwn) return { ...differs, apply: () => explainingFailure(unit.id, ctx, change) };
+  // An operator may stop the agent before the step is taken, which a plain restart would undo.
+  const ownVerbs = runningChanges.map((verb) => (verb === "start" || verb === "restart" ? "try-restart" : verb));
   return {
     ...differs,
     summary: `${summary} after this run`,
@@ -73,8 +75,7 @@ export async function checkService(
       await runVerbs(resource, unit, [...enablementChanges, ...masking], ctx);
       await resetStartLimits(unit, ctx);
     },
-    // One call only: an operator's stop that came between two would be undone by the restart.
-    deferred: () => systemctl([...runningChanges, "--no-block", "--", unit.id], resource.name, ctx),
+    deferred: () => systemctl([...ownVerbs, "--no-block", "--", unit.id], resource.name, ctx),
   };
 }
 
