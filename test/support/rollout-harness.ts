@@ -50,6 +50,8 @@ export class HarnessMachine {
   broken: string | null = null;
   /** What its runs say of their one resource. */
   detail = "it is down";
+  /** About when its next run begins. */
+  clockMs = 1_800_000_000_000;
   /** The text of the policy that it holds. */
   says = "";
   fingerprint = "";
@@ -117,7 +119,7 @@ export class HarnessMachine {
       trigger: "interval",
       fingerprint: this.fingerprint,
       policyVersion: this.#version,
-      startedMs: 1_800_000_000_000 + number,
+      startedMs: this.clockMs + number,
       tookMs: 1,
       counts: { ok: 1, changed, failed, skipped: 0 },
       outcomes: does === "well" ? old : [...old, outcome],

@@ -12,7 +12,7 @@ export interface Delivery {
   readonly isLate: boolean;
   /** Set if it was the candidate's: the name and number of that version, and the wave that the bolt showed as open. */
   readonly staged: { readonly key: string; readonly version: number; readonly turn: number } | null;
-  /** The name of the finished version, if the catalog is of that and came with a guard. */
+  /** The name of the last version with waves, if the catalog came after them and with a guard. */
   readonly guardedAfter: string | null;
 }
 

@@ -77,6 +77,8 @@ class Watched {
   /** Whether its present run makes such a change. */
   isChanging = false;
   hasAuthors = false;
+  /** Whether it got its catalog after the waves, so that ill health is no reason to go back. */
+  isLate = false;
 }
 
 export class Guards implements Judge {
@@ -116,12 +118,12 @@ export class Guards implements Judge {
   }
 
   /** Only a machine that has completed its bake is told to wait longer than a plan says. */
-  #judgeTerms(machine: MachineHistory, watched: Watched, { silenceMs, base }: GuardTerms): void {
-    if (base === "" && 1_000 * silenceMs === stated.usualGuardUs) return;
+  #judgeTerms(machine: MachineHistory, watched: Watched, { silenceMs, base, isLate }: GuardTerms): void {
+    if (!isLate && base === "" && 1_000 * silenceMs === stated.usualGuardUs) return;
     watched.toldUs = 1_000 * silenceMs;
     const isAllowed = (rollout: Rollout): boolean =>
       rollout.guardUs === watched.toldUs || rollout.mayHaveBaked(machine, this.#environment.nowUs);
-    const isLong = watched.spell !== null && watched.toldUs === 12 * watched.spell.rollout.guardUs;
+    const isLong = !isLate && watched.spell !== null && watched.toldUs === 12 * watched.spell.rollout.guardUs;
     if (isLong && this.#isPlain(machine) && !this.#rollouts.all().some(isAllowed))
       this.#scene.fail("R1", null, `${machine.hostname} is told to wait for long before it has completed its bake`);
   }
@@ -187,12 +189,14 @@ export class Guards implements Judge {
       return;
     }
     watched.back = null;
-    watched.isUnhealthy = [...watched.sickUs.values()].some((sinceUs) => sinceUs + runUs > (watched.guardedUs ?? 0));
+    const { staged, guardedAfter = null } = machine.runSeries.at(-1)?.delivery ?? {};
+    watched.isLate = guardedAfter !== null;
+    watched.isUnhealthy =
+      !watched.isLate && [...watched.sickUs.values()].some((sinceUs) => sinceUs + runUs > (watched.guardedUs ?? 0));
     const isWatched =
       ["new", "applied", "proven"].includes(envoy.work?.guard?.phase ?? "") &&
       envoy.work?.policy?.catalog?.fingerprint === fingerprint;
     watched.isChanging = counts.changed > 0 && isWatched && !watched.isUnhealthy;
-    const { staged, guardedAfter = null } = machine.runSeries.at(-1)?.delivery ?? {};
     const key = staged?.key ?? guardedAfter ?? undefined;
     const rollout = key === undefined ? undefined : this.#rollouts.all().find(({ served }) => keyOf(served) === key);
     if (
@@ -240,7 +244,9 @@ export class Guards implements Judge {
     const isFirst = machine.runSeries.every((series) => series.sinceUs >= sinceUs || series.failingSinceUs === null);
     // After a good first run, it takes two failed ones.
     const runs = harm.sinceUs > harm.placedUs ? 2 : 1;
-    return isTold && isFirst && this.#environment.nowUs - Math.max(harm.sinceUs, freeUs) > runs * lagUs;
+    return (
+      isTold && isFirst && !watched.isLate && this.#environment.nowUs - Math.max(harm.sinceUs, freeUs) > runs * lagUs
+    );
   }
 
   /** A machine that is healthy goes back only after the plan's time, and if no bolt that it knows is in reach. */
@@ -251,7 +257,8 @@ export class Guards implements Judge {
     const fail = (text: string): void => this.#scene.fail("R4", null, `${machine.hostname} goes back ${text}`);
     if (spell === null) return fail("from a version without waves");
     const silentUs = this.#environment.nowUs - heardUs;
-    const leastUs = Math.min(...this.#rollouts.all().map(({ guardUs }) => guardUs));
+    const plannedUs = this.#rollouts.all().map(({ guardUs }) => guardUs);
+    const leastUs = Math.min(...plannedUs, watched.isLate ? watched.toldUs : Infinity);
     if (silentUs < leastUs && watched.sickUs.size > 0) return fail("for a health resource that was failing before");
     if (silentUs < leastUs) return fail(`after only ${Math.round(silentUs / 1e6)}s without an answer`);
     const { trialsUs } = watched;

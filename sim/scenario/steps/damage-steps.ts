@@ -62,8 +62,12 @@ function acceptLoss(server: SimProcess, id: string | undefined, simulator: Simul
     if (type === "refused") return;
     server.diskWatch.acceptLoss();
     server.reportDisk();
-    if (server.status()?.restored === undefined) return simulator.recordAnswer(id, "loss-accepted");
-    simulator.ask(server.name, id, { type: "restore-accept", dryRun: false });
+    if (!server.status()) return simulator.recordAnswer(id, "loss-accepted");
+    simulator.ask(server.name, undefined, { type: "restore-accept", dryRun: true }, (plan) => {
+      const isOpen = plan.type !== "restore-accepted" || plan.notice !== undefined;
+      if (isOpen) simulator.ask(server.name, id, { type: "restore-accept", dryRun: false });
+      else simulator.recordAnswer(id, "loss-accepted");
+    });
   });
 }
 

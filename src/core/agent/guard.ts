@@ -9,6 +9,8 @@
  *                        --a `health` resource fails in the first run, or in two in a row--> refusing --a push--> new
  *   any --the version is withdrawn--> aborted --run--> no guard
  *
+ * A late guard, which comes after the waves, ignores `health` resources.
+ *
  * Silence counts only once the time is up and the agent has then asked every bolt that it knows, one after the other.
  * Its own bolt alone may be down, and the first answer of another would then blame the version.
  */
@@ -55,7 +57,8 @@ export function guardAfter(guard: Guard | null, change: CatalogChange): Guard | 
   if (old !== undefined && (old.before.catalog.fingerprint === fingerprint || (isWithdrawn && !isGuarded)))
     return new Guard({ ...old, fingerprint, phase: "aborted" }, false);
   if (!isGuarded) return null;
-  const fresh = { fingerprint, phase: "new", silenceMs: terms.silenceMs, unheardMs: 0, trials: 0, why: "" } as const;
+  const { silenceMs, isLate = false } = terms;
+  const fresh = { fingerprint, phase: "new", silenceMs, isLate, unheardMs: 0, trials: 0, why: "" } as const;
   const hasBase = old !== undefined && watchedPhases.has(old.phase) && old.fingerprint === terms.base;
   if (old !== undefined && !hasBase) return new Guard({ ...old, ...fresh }, false);
   const catalog = (hasAuthors && !change.isHeldSigned ? null : held?.catalog) ?? emptyCatalog();
@@ -182,14 +185,14 @@ export class Guard {
 
   /** A run of the target has ended, after the run `previous`. Returns it with a word on what the guard did by it. */
   onApplied(held: HeldPolicy, run: AppliedRun, previous: AppliedRun | null): AppliedRun {
-    const { phase, sickBefore, trials } = this.saved;
+    const { phase, sickBefore, trials, isLate } = this.saved;
     if (phase === "undoing") {
       this.#enter("trying");
       this.#isConnectionNew = false;
       return withRemark(run, `version ${held.version} is taken back on trial, since no bolt answers`);
     }
     if (!watchedPhases.has(phase)) return run;
-    const sick = newlySickIn(run, sickBefore);
+    const sick = isLate ? undefined : newlySickIn(run, sickBefore);
     // After a good first run, one failure is more likely the restart of something that the machine depends on.
     if (
       sick !== undefined &&
@@ -212,8 +215,9 @@ export class Guard {
   }
 
   #refuse({ version }: HeldPolicy, why: string): void {
-    const next =
-      "publish a fix, or run `vigocli rollout abort`. To retry this version, use vigocli rollout resume or vigocli force-push";
+    const next = this.saved.isLate
+      ? "publish a fix. To retry this version, use vigocli force-push"
+      : "publish a fix, or run `vigocli rollout abort`. To retry this version, use vigocli rollout resume or vigocli force-push";
     const cause = `This machine reverted version ${version}, because ${why.slice(0, runLimits.errorBytes / 4)}`;
     this.#enter("refusing", { why: codedLine("POLICY_TAKEN_BACK", `${cause}. Next: ${next}`) });
   }

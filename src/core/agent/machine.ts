@@ -64,6 +64,8 @@ export interface SavedGuard {
   readonly why: string;
   /** Authors were on when the guard began, so all that it would bring back was signed. */
   readonly isSigned: boolean;
+  /** As in the terms that came with the catalog. */
+  readonly isLate: boolean;
 }
 
 /** What a run does for the guard. `key` is the same for all runs of one guard. */

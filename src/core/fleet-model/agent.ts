@@ -226,6 +226,8 @@ export interface GuardTerms {
   readonly silenceMs: number;
   /** The fingerprint of the machine's catalog in the last finished version; empty without one. */
   readonly base: string;
+  /** The waves are over. No halt would tell anyone of a revert, so only a lost connection is a reason for one. */
+  readonly isLate?: true;
 }
 
 /** An agent as a caller, by its certificate. */

@@ -15,5 +15,7 @@ export interface AcceptRestore {
 
 export interface RestoreAccepted {
   readonly type: "restore-accepted";
+  /** That of the restore; left out if no loss was open. */
+  readonly notice?: string;
   readonly dryRun: boolean;
 }

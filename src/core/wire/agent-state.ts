@@ -81,7 +81,7 @@ export function encodeGuard(guard: SavedGuard): Uint8Array {
   writer.varint(before.version).blob(before.catalog.bytes);
   writer.varint(since).varint(silenceMs).varint(unheardMs).varint(trials);
   writer.list(sickBefore, (to, id) => to.text(id));
-  return writer.text(why).byte(Number(isSigned)).finish();
+  return writer.text(why).byte(Number(isSigned)).byte(Number(guard.isLate)).finish();
 }
 
 /** Never throws. Bytes after the known fields are for later releases. */
@@ -99,6 +99,7 @@ export function decodeGuard(bytes: Uint8Array): SavedGuard | Malformed {
       sickBefore: reader.list(sickMax, (from) => from.text(runLimits.idBytes)),
       why: reader.text(runLimits.detailBytes),
       isSigned: reader.flag(),
+      isLate: reader.left() > 0 && reader.flag(),
     };
   });
 }

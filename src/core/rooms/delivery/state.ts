@@ -1,11 +1,9 @@
 /** The state of the delivery room, and what it reads of other rooms. Nothing of it is stored. */
 import type { Paused } from "../../fleet-model/pauses.ts";
-import type { CheckInDetails, Offer, RolloutMachine } from "../../fleet-model/rollout.ts";
+import type { CheckInDetails, Offer, RolloutMachine, Version } from "../../fleet-model/rollout.ts";
 import type { FleetKey } from "../../fleet-model/fleet-row.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
-import type { LivePolicy } from "../../policy/live.ts";
 import type { HeldVersion } from "../../protocol/policy.ts";
-import type { Stage } from "../../roster/rollout-rows.ts";
 import type { PolicyRoomContext, PolicyWorld } from "../policy-world.ts";
 import type { Ledger } from "../envoys/records/ledger.ts";
 import type { ServedEnvoys } from "../envoys/records/presence.ts";
@@ -36,8 +34,8 @@ export interface Deciders {
   };
   readonly policy: {
     withdrawn(world: PolicyWorld): readonly number[];
-    /** The stage by which a served policy went out; undefined if it had no waves. */
-    stageOf(served: LivePolicy, world: PolicyWorld): Stage | undefined;
+    /** All published versions, the oldest first. */
+    history(world: PolicyWorld): readonly Version[];
   };
 }
 

@@ -1,4 +1,5 @@
 /** The refusals of the policy room: for publishing and versions, for the files of a policy, and for dry runs. */
+import { firstTexts } from "../../kernel/collections.ts";
 import { versionOfLevel } from "../../kernel/software-version.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
@@ -301,14 +302,16 @@ export function rolloutUnfinished(version: number, changes: readonly string[], i
   };
 }
 
-/** Without `hostnames`, only machines that have yet to check in may be ahead. */
-export function machinesAhead(hostnames: readonly Hostname[]): Refusal {
-  const [first] = hostnames;
-  const others = hostnames.length > 1 ? ` and ${hostnames.length - 1} more` : "";
+/** Null if no machine would lose a later version (`undone`), and none has yet to show its own (`awaited`). */
+export function machinesAhead(undone: readonly Hostname[], awaited: readonly Hostname[]): Refusal | null {
+  const hostnames = undone.length > 0 ? undone : awaited;
+  if (hostnames.length === 0) return null;
+  const others = hostnames.length > 3 ? ` and ${hostnames.length - 3} more` : "";
+  const names = firstTexts(hostnames, 3).join(", ") + others;
   const [who, next] =
-    first === undefined
-      ? ["may undo a later version on machines that have not checked in yet", "wait until they have checked in"]
-      : [`would undo a later version on ${first}${others}`, "publish exactly what was live before the restore"];
+    undone.length > 0
+      ? [`would undo a later version on ${names}`, "first publish exactly what was live before the restore"]
+      : [`may undo a later version on machines that have not checked in yet: ${names}`, "try again in a few minutes"];
   return {
     code: "MACHINES_AHEAD",
     message: `This server was restored from a backup, and this publish ${who}.`,

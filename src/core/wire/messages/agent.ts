@@ -162,10 +162,20 @@ const spreadMs: Codec<number, { spreadMs: number }, { spreadMs: number; nextMs: 
   unpack: (packed, context) => waitMs.unpack(packed.spreadMs === 0 ? packed.nextMs : packed.spreadMs, context),
 };
 
-const guard: Codec<GuardTerms, wire.Guard> = codec(wire.GuardSchema, {
+const guard: Codec<Omit<GuardTerms, "isLate">, wire.Guard> = codec(wire.GuardSchema, {
   silenceMs: field.checked(field.uint32, (ms) => ms >= guardLimits.leastMs, "a guard that waits too little"),
   base: fingerprintOrNone,
 });
+
+type Guards = Pick<wire.Same, "guard" | "lateGuard">;
+
+const eitherGuard: Codec<GuardTerms | undefined, Guards> = {
+  pack: (terms) => (terms === undefined ? {} : { [terms.isLate ? "lateGuard" : "guard"]: guard.pack(terms) }),
+  unpack: (packed, context) =>
+    packed.lateGuard === undefined
+      ? packed.guard && guard.unpack(packed.guard, context)
+      : { ...guard.unpack(packed.lateGuard, context), isLate: true },
+};
 
 /** The fields of both replies that accept a check-in. */
 const served = {
@@ -176,7 +186,7 @@ const served = {
   wantsFacts: field.trueOrAbsent,
   push: field.count,
   mark: stamp,
-  guard: field.optional(guard),
+  guard: inline(eitherGuard),
   pauses: toldPauses,
   signing: part.signing,
   hasStandby: field.trueOrAbsent,

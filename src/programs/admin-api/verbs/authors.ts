@@ -114,7 +114,12 @@ export const authorVerbs = {
         .enum(["checked", "forced"])
         .optional()
         .describe("It comes from a folder; forced: as `force` of a publish."),
-      pastHalt: z.boolean().optional().describe("Without `stacks`: although it has the changes of a halted version."),
+      pastHalt: z
+        .boolean()
+        .optional()
+        .describe(
+          "Without `stacks`: although it has the changes of a halted version, or takes machines back after a restore.",
+        ),
       rollback: z
         .strictObject({ to: z.int().positive().describe("The number of the version that it repeats."), push })
         .optional()

@@ -57,11 +57,10 @@ export const databaseVerbs = {
 /** A server whose start waits for its standby has no status yet, and must still accept what its disk has lost. */
 async function acceptRestore({ ask }: ServerParts, user: string, isDryRun: boolean): Promise<{ restored?: string }> {
   const asked = await ask(user, { type: "status" });
-  const restored = asked.type === "status" ? asked.status.restored : undefined;
-  if (restored === undefined) return {};
+  if (asked.type !== "status") return {};
   const accepted = await ask(user, { type: "restore-accept", dryRun: isDryRun });
   if (accepted.type === "refused") throw new Refused(accepted.refusal);
-  return { restored: restored.notice };
+  return accepted.type === "restore-accepted" && accepted.notice !== undefined ? { restored: accepted.notice } : {};
 }
 
 function diskOf({ disk }: ServerParts): DiskParts {

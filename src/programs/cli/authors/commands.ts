@@ -17,7 +17,7 @@ import {
   type MutationOptions,
 } from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import { asSigning, type PublishedJson, type PublishOptions } from "../policy/publish-output.ts";
+import { asSigning, despiteOption, type PublishedJson, type PublishOptions } from "../policy/publish-output.ts";
 import type { InitOptions } from "./init.ts";
 import { remember, trustPin } from "./memory.ts";
 import type { AuthorsOutput } from "./listing.ts";
@@ -75,6 +75,7 @@ export function addAuthorsCommands(root: Command, host: CliHost): void {
     const command = asSigning(group.command(`${name} ${args}`.trim()))
       .description(about)
       .option("--leave-behind", "although bolts are too old to read it", false)
+      .addOption(despiteOption(["BOLT_CUT_OFF", "MACHINES_AHEAD"]))
       .option("--force", "although a newer version has not reached this bolt, or machines are too far behind");
     withExample(command, `vigocli authors ${example}`);
     attach<PublishOptions>(command, host, async (...given) => (await import("./list-changes.ts"))[name](...given));

@@ -80,9 +80,16 @@ export async function release(session: Session, order: ReleaseOrder): Promise<Pu
   // For a draft from the user's folder, the bolt checks that it undoes no version that the folder lacks, unless forced.
   const stacks = folder === undefined ? undefined : options.force === true ? "forced" : "checked";
   const { message, leaveBehind, aborts } = options;
-  // Only a bolt that serves a plan knows this field.
-  const pastHalt = options.force === true && live.policy?.plan !== undefined ? true : undefined;
-  const input = { message, leaveBehind, aborts, after: live.tree, stacks, pastHalt, ...deliveryOf(options) } as const;
+  const delivery = await deliveryOf(session, options);
+  const input = {
+    message,
+    leaveBehind,
+    aborts,
+    after: live.tree,
+    stacks,
+    pastHalt: options.force,
+    ...delivery,
+  } as const;
   // Sends a policy to the bolt. The list of changes in its answer is replaced by one computed here, because the author
   // must not depend on the bolt to learn what is being signed.
   const send = async (policy: Policy, more: object): Promise<Published> => {

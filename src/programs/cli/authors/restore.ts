@@ -50,10 +50,13 @@ export async function restore(session: Session, options: PublishOptions): Promis
     live = await liveAfterReset(session);
   }
   const message = options.message || "authors: restore";
+  // This is the recovery after a stolen server, and the reset may have been made already, so nothing may refuse it now.
+  const now = policy.plan === undefined && ({ now: true } as const);
+  const forced = { force: true, despite: ["BOLT_CUT_OFF"], ...now } as const;
   await release(session, {
     live,
     draft,
-    options: { ...options, message, force: true },
+    options: { ...options, message, ...forced },
     folder: stacksReader(folder),
     warned,
   });

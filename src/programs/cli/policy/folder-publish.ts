@@ -40,7 +40,7 @@ export async function publishFromHere(
     leaveBehind,
     force,
     tree,
-    ...deliveryOf(options),
+    ...(await deliveryOf(session, options)),
   };
   const send = async (more: object): Promise<Published> => {
     const answer = await session.ask("config-publish", { ...input, ...options.git, ...more }).catch(explain);

@@ -169,10 +169,7 @@ async function prepare(session: Session, options: PublishOptions): Promise<Publi
   if (!session.hasTimeout) session.timeoutMs += checkingMs;
   // This asks nothing. Without a terminal it refuses at once, unless --yes or --dry-run is given.
   if (!session.host.canConfirm) await session.confirm("", dryRun, reaches);
-  // For 0.6.0, which would refuse the field. Of the refusals that it waives, only those of vigocli can come there.
-  const isOldServer = options.despite && (await session.ask("status", {})).status.version?.startsWith("0.6.");
-  const known = isOldServer === true ? { ...options, isOldServer } : options;
-  return options.on === undefined ? known : { ...known, on: await nameForOrder(session, options.on) };
+  return options.on === undefined ? options : { ...options, on: await nameForOrder(session, options.on) };
 }
 
 /**
@@ -203,7 +200,13 @@ async function publishWithPreview(
   ask: AskPublish,
 ): Promise<Published | null> {
   const { message, dryRun, leaveBehind, on, tree } = options;
-  const input = { message, on, tree, ...deliveryOf(options), ...(leaveBehind === true ? { leaveBehind } : {}) };
+  const input = {
+    message,
+    on,
+    tree,
+    ...(await deliveryOf(session, options)),
+    ...(leaveBehind === true ? { leaveBehind } : {}),
+  };
   let shown = {};
   if (dryRun || session.options.yes !== true) {
     const planned = await ask({ ...input, dryRun: true });

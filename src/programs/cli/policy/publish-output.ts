@@ -52,19 +52,27 @@ export interface PublishOptions extends MutationOptions, Overriding {
   readonly git?: Pick<VerbInput<"config-publish">, "commit" | "afterVersion" | "again" | "reinstates">;
   /** Not typed: the live policy is published again for other canaries, and `tree` is its digest with any signatures. */
   readonly isRestaging?: true;
-  /** Not typed: the server knows no `despite`. */
-  readonly isOldServer?: boolean;
   /** Not typed: the version whose rollout this rollback aborts. */
   readonly aborts?: number;
 }
 
 /** The input for --staged, --now and --despite. */
-export function deliveryOf(options: PublishOptions): Pick<VerbInput<"config-publish">, "staging" | "despite"> {
-  const { staged, now, despite, isOldServer } = options;
+export async function deliveryOf(
+  session: Session,
+  { staged, now, despite }: PublishOptions,
+): Promise<Pick<VerbInput<"config-publish">, "staging" | "despite">> {
   return {
     ...(staged === true ? { staging: "staged" } : now === true ? { staging: "now" } : {}),
-    ...(despite !== undefined && isOldServer !== true && { despite: [...despite] }),
+    ...(await despiteFor(session, despite)),
   };
+}
+
+/** The input for --despite. */
+export async function despiteFor(session: Session, codes?: readonly Override[]): Promise<{ despite?: Override[] }> {
+  if (codes === undefined) return {};
+  // For 0.6.0, which would refuse the field. Of the refusals that it waives, only those of vigocli can come there.
+  const { status } = await session.ask("status", {});
+  return status.version?.startsWith("0.6.") === true ? {} : { despite: [...codes] };
 }
 
 /** The option --despite, for these refusals. */

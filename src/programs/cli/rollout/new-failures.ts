@@ -1,7 +1,8 @@
 /**
  * Finds out whether a version without waves has made machines fail (PO-123). In a large fleet, something fails for another
- * reason during most publishes. So a failure counts only if it began in a run of this version, and concerns a resource that
- * the version changed, one that such a resource notifies or is needed by, or a `health` resource.
+ * reason during most publishes. So a failure counts only if it began soon after the machine first ran this version, and
+ * concerns a resource that the version changed, one that such a resource notifies or is needed by, or a `health` resource
+ * of a changed catalog.
  */
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { Malformed } from "../../../core/kernel/bytes.ts";
@@ -18,6 +19,12 @@ import { refusalIn, type Answer, type Session } from "../session.ts";
 type Failing = Answer<"run-failing">["envoys"][number];
 
 const namedMax = 10;
+/** How long after a machine's first run of a version a new failure is still blamed on that. */
+const soonMs = 15 * 60_000;
+/** For so long after a publish, a bolt can be expected to have the runs of that version. */
+const runsKeptMs = 24 * 3_600_000;
+/** The most failures for which earlier runs are read. */
+const examinedMax = 100;
 
 /** Null if the live version, which has this number, has made nothing fail. */
 export async function whyFailing(session: Session, version: number): Promise<Refusal | null> {
@@ -28,8 +35,14 @@ export async function whyFailing(session: Session, version: number): Promise<Ref
   const all = [...newest];
   for (const { resource } of several)
     if (resource !== null) all.push(...(await failingSince(session, version, resource)));
-  const isUntouched = await untouchedBy(session, version);
-  const failing = [...new Map(all.filter((one) => !isUntouched(one)).map((one) => [one.envoy, one])).values()];
+  const versions = (await askVersions(session)).filter(({ signatures }) => (signatures?.missing ?? 0) === 0);
+  const isUntouched = await untouchedBy(session, versions, version);
+  const touched = all.filter((one) => !isUntouched(one));
+  const publishedMs = versions.findLast((one) => one.version === version)?.wallMs ?? Infinity;
+  const blamed = touched.filter(({ sinceMs }) => sinceMs <= publishedMs + soonMs);
+  for (const one of touched.filter(({ sinceMs }) => sinceMs > publishedMs + soonMs).slice(0, examinedMax))
+    if (await hasCaughtUpLate(session, one, publishedMs)) blamed.push(one);
+  const failing = [...new Map(blamed.map((one) => [one.envoy, one])).values()];
   if (failing.length === 0) return null;
   return {
     code: "VERSION_FAILING",
@@ -52,9 +65,19 @@ async function failingSince(session: Session, version: number, resource: string 
   return failing;
 }
 
+/** Whether the machine did not have the version yet a while before its failure, as when it was off or frozen. */
+async function hasCaughtUpLate(session: Session, failing: Failing, publishedMs: number): Promise<boolean> {
+  const { envoy, sinceMs, sinceVersion } = failing;
+  const [before] = (await session.ask("runs", { envoy, beforeMs: sinceMs - soonMs, limit: 1 })).runs;
+  return before === undefined ? sinceMs < publishedMs + runsKeptMs : before.policyVersion !== sinceVersion;
+}
+
 /** A test of whether the version surely has no part in a failure. What cannot be compared may have one. */
-async function untouchedBy(session: Session, version: number): Promise<(failing: Failing) => boolean> {
-  const versions = (await askVersions(session)).filter(({ signatures }) => (signatures?.missing ?? 0) === 0);
+async function untouchedBy(
+  session: Session,
+  versions: readonly Version[],
+  version: number,
+): Promise<(failing: Failing) => boolean> {
   const earlier = versions.filter((one) => one.version < version);
   const read = async (one: Version | undefined): Promise<LivePolicy | null> => {
     const found = one && (await fetchVersion(session, one.row ?? String(one.version)).catch(refusalIn));
@@ -66,9 +89,11 @@ async function untouchedBy(session: Session, version: number): Promise<(failing:
   const byCatalogs = new Map<string, ReadonlySet<string>>();
   return ({ hostname, resource }) =>
     befores.every((before) => {
-      if (resource === null || !isHostname(hostname)) return false;
+      if (!isHostname(hostname)) return false;
       const had = before?.catalogFor(hostname);
       const has = after?.catalogFor(hostname);
+      if (had && had.fingerprint === has?.fingerprint) return true;
+      if (resource === null) return false;
       const key = `${had?.fingerprint} ${has?.fingerprint}`;
       const untouched = byCatalogs.get(key) ?? untouchedIn(resourcesOf(had), resourcesOf(has));
       byCatalogs.set(key, untouched);

@@ -103,6 +103,21 @@ test("a version that closes the firewall is taken back after the time, and stays
 });
 
 test.each([
+  ["unhealthy", ["1 plain", "b keep", "b plain"]],
+  ["closes the firewall", ["1 plain", "b keep", "1 undo"]],
+] as const)("WV-134 a late guard, with a version that is %s, gives the runs %j", (harm, runs) => {
+  const site = new Site();
+  site.harm = harm;
+  site.served = { version: 2, digit: "b", guard: { silenceMs, base: "", isLate: true } };
+  site.pass(2 * intervalMs);
+  expect(decodeGuard(encodeGuard(required(site.work?.guard, "no guard is saved")))).toMatchObject({ isLate: true });
+  site.served = { version: 2, digit: "b" };
+  site.pass(silenceMs + 4 * intervalMs);
+  expect(site.runs).toEqual(runs);
+  expect(site.refused?.why ?? "").not.toContain("rollout");
+});
+
+test.each([
   ["with parts of files a machine keeps", true, ["1 plain", "b keep"]],
   ["without any it takes back", false, ["1 plain", "b keep", "1 undo"]],
 ])("WV-131 while no check-in is answered, %s the version", (_, hasParts, runs) => {

@@ -160,7 +160,7 @@ test("the status names the version that runs after the guard has taken one back"
   const catalog = { bytes, fingerprint: catalogFingerprint(bytes) };
   const terms = { since: 3, silenceMs: 5_000, unheardMs: 0, trials: 0, why: "", sickBefore: [], isSigned: false };
   const statusIn = (phase: "proven" | "refusing"): string => {
-    const guard = { ...terms, phase, fingerprint: catalog.fingerprint, before: { version: 2, catalog } };
+    const guard = { ...terms, isLate: false, phase, fingerprint: catalog.fingerprint, before: { version: 2, catalog } };
     state.saveWork({ policy: { version: 3, catalog }, queue: [], last: null, guard });
     return statusText(state, "table");
   };

@@ -1,10 +1,11 @@
 /** Publishing from real git checkouts to a bolt of the harness: commits, `--queue`, and what a wait sits out. */
 import { execFileSync } from "node:child_process";
-import { existsSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { required } from "../../../../src/core/kernel/assert.ts";
 import { LivePolicy } from "../../../../src/core/policy/live.ts";
+import { loginPath, storeLogin } from "../../../../src/programs/cli/access/logins.ts";
 import { readOwnStacks } from "../../../../src/programs/cli/authors/live.ts";
 import { Checkout, checkoutOf } from "../../../../src/programs/cli/git/checkout.ts";
 import type { CliHost } from "../../../../src/programs/cli/host.ts";
@@ -245,6 +246,33 @@ test.each([
   expect(await site.publish(site.main.commit(web("w4")), "--now --wait")).toMatch(/^0 /u);
 });
 
+test.each([
+  ["has run it for an hour", 0],
+  ["gets it after an hour", 1],
+])("PO-123 a wait for a version, after a machine that %s has begun to fail, exits with %i", async (_, code) => {
+  const site = await Site.running();
+  const machine = site.fleet.machine("a");
+  await site.publish(site.main.commit(crate("web", "w2")), "--now --wait");
+  machine.clockMs = site.fleet.harness.wallMs;
+  await site.publish(site.main.commit(crate("web", "w3")), "--now --wait");
+  machine.isOn = code === 0;
+  await site.publish(site.main.commit(crate("web", "w4")), "--now --wait");
+  Object.assign(machine, { isOn: true, broken: "file /web", clockMs: site.fleet.harness.wallMs + 3_600_000 });
+  site.fleet.pass(2);
+  expect(await site.publish(site.main, "--now --wait")).toMatch(code === 0 ? /^0 .*Failing: a\./su : /^1 .*_FAILING/su);
+});
+
+test("PO-123 a version is not blamed for the health of a machine whose catalog it has left as it was", async () => {
+  const site = await Site.running();
+  await site.publish(
+    site.main.commit({ "envoys.vgo": `- {match: "b*", crates: [db]}\n${first["envoys.vgo"]}` }),
+    "--now",
+  );
+  site.fleet.add("d", "east").broken = "health it works";
+  site.fleet.pass(3);
+  expect(await site.publish(site.main, "--now --wait")).toMatch(/^0 .*Failing: d\./su);
+});
+
 test("a commit that changes no policy ends no halt, and waits for the hurt machine to reboot", async () => {
   const site = await Site.running();
   site.main.commit(crate("db", "bad"));
@@ -360,4 +388,26 @@ test("an author's job signs each commit, also to replace a canary, and a signed 
   await site.publish(site.main.commit(crate("db", "d2")), `--key ${key}`);
   const aborted = await site.cli(`rollout abort --yes --key ${key}`);
   expect(aborted.match(/withdraws:.*/gu)).toEqual([expect.stringContaining(site.main.head().slice(0, 10))]);
+});
+
+test("the commands of authors send the overrides that they need", async () => {
+  const site = await Site.running();
+  const key = join(tempFolder(), "key");
+  const other = join(tempFolder(), "other");
+  for (const file of [key, other]) execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", file]);
+  rmSync(join(site.main.stacks, "rollout.vgo"));
+  const { stacks } = site.main.commit({});
+  const host = { environment: { ...gitEnvironment, XDG_CONFIG_HOME: tempFolder() } };
+  const login = { server: "https://bolt.test:8443", trust: { pin: "ab".repeat(32) }, token: "secret" };
+  storeLogin(loginPath({ ...host, homeFolder: "" }, login.server), login);
+  const sent = async ({ api }: Site, line: string): Promise<unknown> => {
+    const { err, code, asked } = await api.cli(`${line} --key ${key} --yes`, "owner", { ...gitHost, ...host });
+    return code === 0 ? asked.findLast(({ verb }) => verb === "config-release")?.input : err;
+  };
+  await site.publish(site.main, "");
+  await sent(site, `authors init --stacks ${stacks}`);
+  const added = await sent(site, `authors add bob ${other}.pub --force --despite MACHINES_AHEAD`);
+  expect(added).toMatchObject({ pastHalt: true, despite: ["MACHINES_AHEAD"] });
+  const restored = await sent(new Site(), `authors restore --stacks ${stacks}`);
+  expect(restored).toMatchObject({ staging: "now", despite: ["BOLT_CUT_OFF"] });
 });

@@ -89,13 +89,18 @@ test("WV-134 after the finish, only a machine that has an earlier policy gets a 
   fleet.publish("west", "new", plan);
   fleet.pass(15);
   expect(fleet.status("west").state).toBe("finished");
-  const terms = { silenceMs: 70_000, base: late.fingerprint };
+  const terms = { silenceMs: 70_000, base: late.fingerprint, isLate: true };
   expect([late.fingerprint, fleet.machine("a").fingerprint, ""].map(guardFor)).toEqual([terms, undefined, undefined]);
   expect(fleet.publish("west", "new", plan, { again: true })).toMatchObject({ isNew: true });
   expect(guardFor(late.fingerprint)).toEqual(terms);
   fleet.publish("west", "next", plan);
   expect([late.fingerprint, fleet.machine("a").fingerprint].map(guardFor)).toEqual([terms, undefined]);
   fleet.publish("west", "urgent", plan, { staging: "now" });
+  expect(guardFor(late.fingerprint)).toBeUndefined();
+  fleet.publish("west", "plain", null);
+  const usual = { ...terms, silenceMs: 600_000 };
+  expect(guardFor(late.fingerprint)).toEqual(usual);
+  fleet.bolt("west").execute({ type: "config-rollback", version: "2", comment: "", dryRun });
   expect(guardFor(late.fingerprint)).toBeUndefined();
 });
 
@@ -135,10 +140,23 @@ test("PO-122 after a restore, machines that are ahead count as changing, unless 
 
 test("PO-122 a machine that has not checked in since the restore may be ahead", () => {
   const publish = restored(alone, ["b1"], "at: 99s, fault: agent-crash, envoys: web*");
-  expect(publish("other", { dryRun })).toMatchObject(ahead);
+  const answer = publish("other", { dryRun });
+  expect(answer).toMatchObject(ahead);
+  expect(JSON.stringify(answer)).toContain("web1.b1.example.com, web2.b1.example.com");
+});
+
+test("PO-122 a machine that stays off while others have come holds up no publish", () => {
+  const publish = restored(alone, ["b1"], "at: 90s, fault: agent-crash, envoys: web2*");
+  expect(publish("new", { dryRun })).toMatchObject({ isNew: true });
 });
 
 test("PO-122 bolts that were all restored refuse it too, and count each other's machines", () => {
   const publish = restored("", ["b1", "b2"], "at: 0s, do: found, on: b1", "at: 1s, do: admit, bolts: [b2], by: b1");
   expect(publish("old")).toMatchObject({ machines: { count: 4, of: 4 }, preview: ahead });
+});
+
+test("PO-122 an acceptance ends the refusal at a bolt that has caught up", () => {
+  const spanner = ["at: 0s, do: found, on: b1", "at: 1s, do: admit, bolts: [b2], by: b1"];
+  const publish = restored("", ["b1", "b2"], ...spanner, "at: 200s, do: accept-loss, on: b1");
+  expect(publish("other", { dryRun })).toMatchObject({ isNew: true });
 });
