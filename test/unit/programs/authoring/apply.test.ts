@@ -3,7 +3,6 @@ import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "no
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { Refused } from "../../../../src/adapters/os/refused.ts";
-import type { ApplyFlags } from "../../../../src/programs/agent/apply-options.ts";
 import { StateDir } from "../../../../src/programs/agent/state-dir.ts";
 import { applyFolder, type ApplyHost } from "../../../../src/programs/authoring/apply-folder.ts";
 import { policyFolder } from "../../../support/policy-folder.ts";
@@ -18,7 +17,7 @@ import { sampleFacts } from "../../../../src/core/policy/facts.ts";
 async function apply(
   folder: string,
   root: string,
-  flags: Partial<ApplyFlags> = {},
+  flags: Record<string, unknown> = {},
   onText = (_text: string): void => undefined,
   more: Partial<ApplyHost> = {},
 ) {
@@ -181,7 +180,7 @@ test.each([false, true, null])("all that would run on the machine is shown, and 
   ]);
   const root = tempFolder();
   let question = "";
-  const confirm = (text: string): Promise<boolean> => Promise.resolve((question += text)).then(() => answer);
+  const confirm = (text: string): Promise<boolean> => Promise.resolve((question += text)).then(() => answer === true);
   // Null stands for a script, which cannot be asked.
   const { end, out } = await apply(folder, root, { yes: undefined }, undefined, answer === null ? {} : { confirm });
   expect([end, out.includes("with --yes")]).toEqual([0, !answer]);
