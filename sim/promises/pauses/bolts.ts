@@ -78,7 +78,6 @@ export class PausedBolts implements Judge {
   #whyWrong(server: SimProcess, told: Pick<Pause, "id" | "kind">, envoy: SimEnvoy, hostname: string): string | null {
     const begun = this.#orders.begun.get(told.id);
     if (begun === undefined) {
-      if ([...this.#orders.renewed.values()].includes(told.kind)) return null;
       // An order without a clear answer may have begun a pause, whose id nobody has learned.
       const mayHaveBegun = (sent: SentRequest): boolean => "reason" in sent.request && outcomeOf(sent) === "uncertain";
       return this.#scene.history.requests.some(mayHaveBegun) ? null : "that nobody ordered";

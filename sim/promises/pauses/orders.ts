@@ -1,6 +1,7 @@
 /**
  * What operators know of their freezes and holds from the answers that they got, and so what a bolt must and may do.
  */
+import { sha256Hex } from "../../../src/core/kernel/digest.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import type { PauseReport } from "../../../src/core/protocol/pauses.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -23,6 +24,8 @@ export interface Confirmed {
 export interface Begun extends Confirmed {
   readonly pause: PauseReport;
   readonly ends: Confirmed[];
+  /** Set if it has taken the place of a pause from the future: when the clock of its maker was trusted. */
+  readonly trustedUs?: number;
 }
 
 function mayHaveActed(sent: SentRequest): boolean {
@@ -38,8 +41,10 @@ export function ordersFor({ requests }: History, hostname: string, type: "freeze
 
 export class Orders {
   readonly begun = new Map<string, Begun>();
-  /** The kinds of the pauses, by id, that a server has named when its clock was trusted. Others have taken their places. */
-  readonly renewed = new Map<string, string>();
+  /** The ids of the pauses that a server has named when its clock was trusted. */
+  readonly #replaced = new Set<string>();
+  /** The time of a server at the question that comes before that, when it is not turned back yet. */
+  readonly #wrongTimes = new Map<SentRequest, number>();
   readonly #scene: Scene;
   /** The orders that end pauses, and those that remove bolts. */
   readonly #ends: SentRequest[] = [];
@@ -54,6 +59,10 @@ export class Orders {
   onRequest(sent: SentRequest): void {
     const { type } = sent.request;
     if (isDryRun(sent.request)) return;
+    if (type === "made-in-future") {
+      const bolt = sent.to.bolt();
+      if (bolt !== null) this.#wrongTimes.set(sent, bolt.wallMs(sent.to.clock.monotonic(this.#scene.world.loop.nowUs)));
+    }
     if (type.startsWith("remove")) this.#removals.push(sent);
     if (type === "unfreeze" || type === "release") this.#ends.push(sent);
     if (["freeze", "unfreeze", "hold", "release"].includes(type)) this.#members.set(sent, this.#membersOf(sent.to));
@@ -67,7 +76,7 @@ export class Orders {
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
-    if (answer.type === "made-in-future") for (const { id, kind } of answer.made) this.renewed.set(id, kind);
+    if (answer.type === "made-in-future") for (const { id } of answer.made) this.#renew(id, sent);
     const before = this.#members.get(sent);
     this.#members.delete(sent);
     if (before === undefined || answer.type !== "pause-ordered") return;
@@ -87,6 +96,18 @@ export class Orders {
     }
   }
 
+  /** Unless the pause has run out by the wrong time, another takes its place, of which only its maker has to know. */
+  #renew(id: string, asked: SentRequest): void {
+    const old = this.begun.get(id);
+    if (old === undefined || !("forMs" in old.sent.request) || !("clockMs" in asked.request)) return;
+    this.#replaced.add(id);
+    if ((old.pause.untilMs ?? 0) <= (this.#wrongTimes.get(asked) ?? 0)) return;
+    const untilMs = asked.request.clockMs + (old.sent.request.forMs ?? 0);
+    const pause = { ...old.pause, id: sha256Hex(`${id} anew`, id.length), untilMs };
+    const heard = new Map([...old.heard].filter(([server]) => server === asked.to));
+    this.begun.set(pause.id, { ...old, pause, heard, ends: [], trustedUs: asked.sentUs });
+  }
+
   /** The pauses of a machine that this server has to follow now. */
   binding(server: SimProcess, machine: { readonly id: string; readonly hostname: string }): Begun[] {
     const isFor = ({ kind, machines, envoy }: PauseReport): boolean =>
@@ -96,13 +117,13 @@ export class Orders {
 
   binds(server: SimProcess, begun: Begun): boolean {
     const { untilMs } = begun.pause;
-    const isDue = untilMs !== null && (this.hasWrongClock(server) || server.wallMs() > untilMs - slackMs);
+    const isDue = untilMs !== null && (this.hasWrongClock(server, begun) || server.wallMs() > untilMs - slackMs);
     return !isDue && !this.mayBeEnded(begun) && this.#stillKnows(server, begun);
   }
 
   /** Whether an order that may have ended it was given anywhere. */
   mayBeEnded({ pause, sent }: Begun): boolean {
-    if (this.renewed.has(pause.id)) return true;
+    if (this.#replaced.has(pause.id)) return true;
     const type = pause.kind === "freeze" ? "unfreeze" : "release";
     return this.#ends.some((end) =>
       end.answer?.type === "pause-ordered"
@@ -112,15 +133,20 @@ export class Orders {
   }
 
   /** Why this server must not follow the pause any more; null if it may. */
-  whyOver(server: SimProcess, { pause, ends }: Begun): string | null {
-    const isPast = pause.untilMs !== null && !this.hasWrongClock(server) && server.wallMs() > pause.untilMs + slackMs;
+  whyOver(server: SimProcess, begun: Begun): string | null {
+    const { pause, ends } = begun;
+    const isPast =
+      pause.untilMs !== null && !this.hasWrongClock(server, begun) && server.wallMs() > pause.untilMs + slackMs;
     if (isPast) return "after its time";
     return ends.some((end) => this.#stillKnows(server, end)) ? "after it was ended" : null;
   }
 
-  /** Whether its clock was ever wrong, so that nobody knows when a time is up there. */
-  hasWrongClock(server: SimProcess): boolean {
-    return this.#scene.struck.excuses("clock", [server]);
+  /** Whether nobody knows when a time is up there. A trusted clock is right until the next fault of a clock. */
+  hasWrongClock(server: SimProcess, begun?: Begun): boolean {
+    const trustedUs = begun?.sent.to === server ? begun.trustedUs : undefined;
+    const { history, struck } = this.#scene;
+    if (trustedUs === undefined) return struck.excuses("clock", [server]);
+    return history.events.some((one) => "fault" in one && one.fault.startsWith("clock-") && one.at > trustedUs);
   }
 
   /** A restore, a second server with its key, another spanner, or a cut may have taken an order from a server. */
