@@ -44,7 +44,7 @@ import {
   type MutationOptions,
 } from "../actions.ts";
 import type { MadeInFuture } from "../../../core/protocol/future.ts";
-import { noteMadeInFuture, requireNoneInFuture } from "./trust-clock.ts";
+import { confirmRevocations, noteMadeInFuture, requireNoneInFuture } from "./trust-clock.ts";
 import { addLicenseIssue } from "./license-issue.ts";
 import { isForLocalServer, localConfig } from "./local-server.ts";
 import type { CliHost } from "../host.ts";
@@ -387,7 +387,10 @@ async function updateLocal(session: Session, { dryRun, trustClock }: UpdateOptio
     if (!dryRun) requestClockTrust(dataDir);
   }
   const outcome = dryRun ? "" : await reloadLicense(session, pid);
-  if (!dryRun && madeInFuture.length > 0) await requireNoneInFuture(session);
+  if (!dryRun && madeInFuture.length > 0) {
+    await requireNoneInFuture(session);
+    await confirmRevocations(session, madeInFuture);
+  }
   const taking = trustClock ? ` and take ${clock} for the time` : "";
   const takes = trustClock ? ` and takes ${clock} for the time` : "";
   showOutcome(session, {

@@ -36,3 +36,9 @@ export async function requireNoneInFuture(session: Session): Promise<void> {
     throw new Refused({ code: "REVOKE_INCOMPLETE", message, next: "run vigocli doctor, and repeat this command" });
   }
 }
+
+/** Any bolt accepts an enrollment token, so each revocation is given again as an order, which waits for all of them. */
+export async function confirmRevocations(session: Session, made: readonly MadeInFuture[]): Promise<void> {
+  for (const { kind, id } of made)
+    if (kind === "envoy-token") await session.ask("token-revoke", { token: id, terms: null, dryRun: false });
+}
