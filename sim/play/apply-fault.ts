@@ -2,7 +2,8 @@
  * Starts faults and schedules their end. Network faults are rules on links; machine faults act on a process, a disk or
  * a clock.
  */
-import { keptRemovals } from "../../src/adapters/backup/kept-removals.ts";
+import { filesNamedBy, keptRemovals } from "../../src/adapters/backup/kept-removals.ts";
+import { keptNotice } from "../../src/core/protocol/restore.ts";
 import { assertNever, required } from "../../src/core/kernel/assert.ts";
 import { ofMs } from "../../src/core/kernel/time.ts";
 import { randomStreams } from "../world/sim-random.ts";
@@ -194,10 +195,12 @@ export type DiskFault = Extract<
 >;
 
 /** A backup as `vigocli backup restore` puts it in place of this server's data. */
-function withRemovals(backup: KeptImage, { disk }: SimProcess): KeptImage {
-  if (disk.isDamaged) return backup;
+function withRemovals(backup: KeptImage, { disk, id }: SimProcess): KeptImage {
   const image = backup.image.copy();
-  image.apply(keptRemovals(disk.saved(), image.saved()));
+  const writes = keptRemovals(disk.saved(), image.saved(), id);
+  image.apply(writes);
+  const named = new Set(filesNamedBy(writes));
+  for (const [digest, bytes] of disk.files.held) if (named.has(digest)) image.files.held.set(digest, bytes);
   return { ...backup, image };
 }
 
@@ -242,18 +245,17 @@ function applyDiskFault(
       run.copyImages.set(fault.as, process.copies.stored.copy());
       return void run.images.set(fault.as, { image: process.disk.image(), takenUs: run.world.loop.nowUs });
     case "old-image":
-    case "wipe":
+    case "wipe": {
+      const isKept = fault.fault === "old-image" && fault.keeps_removals === true && !process.disk.isDamaged;
       strike();
       run.checker.facts.noteRestore(process);
       process.crash(false);
       if (fault.fault === "wipe") process.disk.rewind(firstImage);
-      else
-        process.disk.rewind(
-          fault.keeps_removals === true ? withRemovals(kept(fault.image), process) : kept(fault.image),
-        );
+      else process.disk.rewind(isKept ? withRemovals(kept(fault.image), process) : kept(fault.image));
       if (fault.fault === "old-image" && fault.notice === true)
-        process.disk.notice = `at ${fault.at} µs, from ${fault.image}`;
+        process.disk.notice = `at ${fault.at} µs, from ${fault.image}${isKept ? keptNotice : ""}`;
       return process.start();
+    }
     case "flood":
       process.crash(false);
       strike(floodDisk(process, fault.rows, run.world.signatures));

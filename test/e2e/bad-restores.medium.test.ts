@@ -1,10 +1,13 @@
 /** What was taken away after a backup, and what a restore of that backup makes of it. Real servers and agents. */
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { saveLosses } from "../../src/adapters/backup/losses.ts";
 import { pinOf } from "../../src/adapters/crypto/pin.ts";
 import { AdminClient } from "../../src/programs/admin-api/client.ts";
 import { exitCodes } from "../../src/core/kernel/errors/exit-codes.ts";
+import { writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
 import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { cli, programs, runProgram, vigocli, type Ended } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
@@ -174,6 +177,9 @@ test("BK-106 a restore over readable data lets nobody back in, even if it is int
   expect(await restore()).not.toContain("Warning: the");
   await start();
   expect(await accepted()).toEqual(["stays", "rotated", "admin"]);
+  const { out } = await cli(server, ["doctor"]);
+  expect(out).toMatch(/^restore +warning .* with the later removals and revocations/mu);
+  expect(out).not.toContain("valid again");
   expect(await checkIn(machine)).toContain("ENVOY_REMOVED");
   expect((await enroll("thief.example.com", token)).err).toContain("revoked");
 });
@@ -181,10 +187,15 @@ test("BK-106 a restore over readable data lets nobody back in, even if it is int
 test("BK-106 a restore over a damaged database suspends the access tokens until the local socket confirms them", async () => {
   const { server, accepted, restore, start, asAdmin } = await afterRevocations();
   writeFileSync(join(server.dataDir, "db", "vigo.db"), "damaged".repeat(1_000));
-  expect(await restore()).toMatch(/undoes changes made after[^]*new admin token[^]*suspended: stays, rotated\./u);
+  const warnings = /undoes changes made after[^]*new admin token[^]*suspended: stays, rotated\./u;
+  expect(await restore()).toMatch(warnings);
+  // The data can be read now, but know no more than the backup.
+  expect(await restore()).toMatch(warnings);
   await start();
   expect(await accepted()).toEqual([]);
-  expect((await cli(server, ["doctor"])).out).toMatch(/^access tokens +warning +suspended .* stays, rotated/mu);
+  const { out } = await cli(server, ["doctor"]);
+  expect(out).toMatch(/^access tokens +warning +suspended .* stays, rotated/mu);
+  expect(out).toMatch(/^restore +warning .* revoked tokens are valid again/mu);
   const remote = await asAdmin().ask("auth-token-confirm", { name: "stays" });
   expect(remote).toMatchObject({ refusal: { code: "FORBIDDEN" } });
   expect((await cli(server, ["auth", "token", "confirm", "leaver"])).err).toContain("AUTH_TOKEN_REVOKED");
@@ -193,6 +204,31 @@ test("BK-106 a restore over a damaged database suspends the access tokens until 
   await server.end("SIGKILL");
   await start();
   expect(await accepted()).toEqual(["stays"]);
+});
+
+test("BK-106 a restore does not vouch for data that have lost acknowledged writes", async () => {
+  const { server, restore } = await afterRevocations();
+  saveLosses(server.dataDir, { writes: { foundMs: 0, commits: 1, journalSeq: null }, acceptedRecords: 0 });
+  expect(await restore()).toContain("undoes changes made after");
+});
+
+test("BK-106 a restore that keeps a later version keeps its files, and the backup's stacks/ does not undo it", async () => {
+  const fleet = await TrialFleet.founded({ names: ["east"], interval: "5s" });
+  onTestFinished(() => fleet.end());
+  const east = fleet.server("east");
+  const restore = await backUp(east);
+  const { invite } = expectAnswer(await east.ask("invite", {}), "invited");
+  await order(east, `spanner invite revoke ${invite?.id ?? ""} --yes`);
+  const stacks = writeTrialStacks(east.dataDir);
+  mkdirSync(join(stacks, "files"), { recursive: true });
+  writeFileSync(join(stacks, "files", "later"), "later");
+  appendFileSync(join(stacks, "configcrates", "site.vgo"), "  - {file: /srv/later, source: files/later}\n");
+  await order(east, "config publish --yes");
+  await restore();
+  expect(readdirSync(join(east.dataDir, "db", "files"))).toContain(createHash("sha256").update("later").digest("hex"));
+  expect((await cli(east, ["doctor"])).out).toMatch(/^policy +ok/mu);
+  writeTrialStacks(east.dataDir);
+  expect((await cli(east, ["config", "publish", "--yes"])).err).toContain("config pull");
 });
 
 test("BK-106 a restored primary keeps a revocation that the copy of its standby lacks", async () => {

@@ -136,6 +136,7 @@ class Maker {
     await site.vigocli("south", "backup create south.backup --passphrase-file passphrase");
     await site.stop(["south"]);
     rmSync(site.path("south/data/secrets/tokens.json"));
+    // It also leaves bolt/kept-since, because it can read the database that it replaces.
     await site.vigocli("south", "backup restore south.backup --passphrase-file passphrase --replace --yes");
   }
 

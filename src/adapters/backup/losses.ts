@@ -6,9 +6,11 @@
  *   nothing lost --a start with less than the tally, or another file under the running server--> lost
  *   lost --`database accept-loss`, a restore, or the database taken back from the standby--> nothing lost
  */
+import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
-import { loadFile, removeFile, saveFile, secretFileMode } from "../os/files.ts";
+import { identityPath } from "../crypto/identity.ts";
+import { loadFile, loadText, removeFile, saveFile, secretFileMode } from "../os/files.ts";
 import {
   judgeLosses,
   noLosses,
@@ -27,8 +29,9 @@ const lossesSchema = z.object({ writes: lossSchema.nullable(), acceptedRecords: 
 
 const tallyPath = "bolt/acknowledged";
 const lossesPath = "bolt/losses.json";
+const keptSincePath = "bolt/kept-since";
 /** Their paths in the data directory. */
-export const lossFiles: readonly string[] = [tallyPath, lossesPath];
+export const lossFiles: readonly string[] = [tallyPath, lossesPath, keptSincePath];
 
 export function tallyFile(dataDir: string): string {
   return join(dataDir, tallyPath);
@@ -47,6 +50,24 @@ export function loadLosses(dataDir: string, nowMs: number): Losses {
 
 export function saveLosses(dataDir: string, losses: Losses): void {
   saveFile(join(dataDir, lossesPath), Buffer.from(`${JSON.stringify(losses)}\n`), secretFileMode);
+}
+
+/**
+ * The time since which these data know every removal and revocation (BK-106). Every restore writes the file of the key
+ * anew, and a running server does not. A restore that has forgotten nothing passes on the time of the data before it.
+ */
+export function knownSinceMs(dataDir: string): number {
+  if (loadLosses(dataDir, 0).writes !== null) return Infinity;
+  return Number(loadText(join(dataDir, keptSincePath), 64) ?? statSync(identityPath(dataDir)).mtimeMs);
+}
+
+export function saveKeptSince(dataDir: string, sinceMs: number): void {
+  saveFile(join(dataDir, keptSincePath), Buffer.from(String(sinceMs)), secretFileMode);
+}
+
+/** Whether the last restore has kept all removals and revocations since its backup. */
+export function hasKeptAll(dataDir: string): boolean {
+  return existsSync(join(dataDir, keptSincePath));
 }
 
 export function forgetLosses(dataDir: string): void {

@@ -4,8 +4,10 @@
  */
 import { join } from "node:path";
 import { wallText } from "../../core/kernel/time.ts";
+import { keptNotice } from "../../core/protocol/restore.ts";
 import { loadText, openFileMode, removeFile, saveFile } from "../os/files.ts";
 import { Refused } from "../os/refused.ts";
+import { hasKeptAll } from "./losses.ts";
 
 const fileIn = (dataDir: string): string => join(dataDir, "restored");
 const bytesMax = 1_024;
@@ -19,7 +21,8 @@ export const copySource = "the standby's copy";
 
 /** The waiting notice, if it is of a backup. */
 export function backupNotice(dataDir: string): string | undefined {
-  return /^at [\w:-]+, from the backup of [\w:-]+$/u.exec(waitingNotice(dataDir))?.[0];
+  const notice = /^at [\w:-]+, from the backup of [\w:-]+$/u.exec(waitingNotice(dataDir))?.[0];
+  return notice !== undefined && hasKeptAll(dataDir) ? notice + keptNotice : notice;
 }
 
 /** Whether the database has come from the standby, and no start has succeeded since. */

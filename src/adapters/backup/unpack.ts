@@ -3,11 +3,7 @@ import { chmodSync, existsSync, mkdirSync, readdirSync } from "node:fs";
 import { open, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { hasTrait } from "../../core/kernel/errors/catalog.ts";
-import { Malformed } from "../../core/kernel/bytes.ts";
 import { toHex } from "../../core/kernel/hex.ts";
-import { decodePolicy } from "../../core/policy/codec.ts";
-import { filesOf } from "../../core/policy/file-source.ts";
-import type { SavedState } from "../../core/protocol/durable.ts";
 import { loadMemberMarker } from "../config/member-marker.ts";
 import { createEd25519 } from "../crypto/ed25519.ts";
 import { hasIdentity, openIdentity } from "../crypto/identity.ts";
@@ -17,6 +13,7 @@ import { openMasterKey } from "../os/secrets.ts";
 import type { Archive, Contents, Entry } from "./archive.ts";
 import { loadCopyOf } from "./database-health.ts";
 import { damaged } from "./frames.ts";
+import { filesNamedBy } from "./kept-removals.ts";
 
 /** The folder must be empty. All is on disk when this resolves. Rejects with `Refused`, or the system's error. */
 export async function unpack(archive: Archive, folder: string): Promise<Contents> {
@@ -66,7 +63,8 @@ export async function checkUnpacked(folder: string): Promise<Checked> {
     if (saved.rows.length === 0 && loadMemberMarker(folder)?.key === toHex(key.publicKey))
       throw new Refused({ code: "DATABASE_LOST", message: "This server has lost its database." });
     const files = join(folder, "db", "files");
-    const absent = new Set(filesNamedBy(saved).filter((digest) => !existsSync(join(files, digest))));
+    const named = filesNamedBy(saved.policies.map((one) => ({ type: "policy", ...one })));
+    const absent = new Set(named.filter((digest) => !existsSync(join(files, digest))));
     const served = saved.envoys.filter(({ record }) => record.state.type === "held");
     const damagedFiles = [...(await findDamaged(files)), ...absent];
     return { key: toHex(key.publicKey), envoys: served.length, policies: saved.policies.length, damagedFiles };
@@ -79,14 +77,6 @@ export async function checkUnpacked(folder: string): Promise<Checked> {
     const next = "use an earlier backup, because the database was already damaged when this one was made";
     throw new Refused({ code: "BACKUP_DAMAGED", message, next }, new Refused(caught.refusal));
   }
-}
-
-/** The digests of the files that the kept policies name. */
-function filesNamedBy({ policies }: SavedState): string[] {
-  return policies.flatMap(({ bytes }) => {
-    const policy = decodePolicy(bytes);
-    return policy instanceof Malformed ? [] : filesOf(policy).map(({ digest }) => digest);
-  });
 }
 
 async function findDamaged(folder: string): Promise<string[]> {

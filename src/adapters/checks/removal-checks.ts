@@ -1,4 +1,5 @@
 /** The checks for what a restore or a split can leave behind: lost changes, and two keys under one hostname. */
+import { keptNotice } from "../../core/protocol/restore.ts";
 import type { Finding } from "../status/finding.ts";
 import type { StatusJson } from "../status/status-json.ts";
 import { namesText } from "../wording/amount-text.ts";
@@ -21,9 +22,15 @@ function restoreFinding({ notice, state }: NonNullable<StatusJson["restored"]>):
     const next = "start another bolt, or repair the link. To go on without them, run vigocli database accept-loss";
     return { ...warning, title: "The restored server has not caught up", says, next };
   }
-  const says = `${restored}, and no other server has the later changes, so removed machines and revoked tokens are valid again`;
+  const [lost, repeated] = notice.endsWith(keptNotice)
+    ? ["the other changes since the backup", "any freeze or hold that is missing"]
+    : [
+        "the later changes, so removed machines and revoked tokens are valid again",
+        "the removals, revocations and freezes made since the backup",
+      ];
+  const says = `${restored}, and no other server has ${lost}`;
   const next =
-    "repeat the removals, revocations and freezes made since the backup. Then bring stacks/ up to date and run " +
+    `repeat ${repeated}. Then bring stacks/ up to date and run ` +
     "vigocli config publish, or, if there is nothing to publish, run vigocli database accept-loss";
   return { ...warning, title: "Changes since the backup are lost", says, next };
 }

@@ -1,5 +1,8 @@
 /** What a server that was restored from a backup says of that, and the order by which an operator accepts the loss. */
 
+/** The end of the notice of a restore that has kept all removals and revocations since the backup (BK-106). */
+export const keptNotice = ", with the later removals and revocations";
+
 /** Part of the status until the server has caught up with its peers, or an operator has dealt with the loss. */
 export interface RestoreReport {
   /** When and from what it was restored, in the words of the host's notice. */

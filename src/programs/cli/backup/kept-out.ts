@@ -3,13 +3,16 @@
  * the data that it replaces. Without those, it gets a new admin token, and its access tokens are suspended. All this
  * happens before the swap, so no server ever starts on the backup as it was made.
  */
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { loadCopyOf } from "../../../adapters/backup/database-health.ts";
+import { knownSinceMs, saveKeptSince } from "../../../adapters/backup/losses.ts";
 import { folderOfReplaced } from "../../../adapters/backup/swap.ts";
 import { suspendedAdvice } from "../../../adapters/checks/token-checks.ts";
 import { loadMemberMarker } from "../../../adapters/config/member-marker.ts";
 import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
 import { loadAdminToken, replaceAdminToken } from "../../../adapters/os/admin-token.ts";
+import { makeFolder, saveFile, secretFileMode, secretFolderMode } from "../../../adapters/os/files.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { openSqliteStore } from "../../../adapters/sqlite/store.ts";
 import { JournalWriter } from "../../../core/bolt/journal-writer.ts";
@@ -17,7 +20,7 @@ import { wallText } from "../../../core/kernel/time.ts";
 import type { SavedState, Write } from "../../../core/protocol/durable.ts";
 import { savedPages } from "../../../core/protocol/removals.ts";
 import { RemovalLog } from "../../../core/rooms/envoys/removals/removal-log.ts";
-import { keptRemovals } from "../../../adapters/backup/kept-removals.ts";
+import { filesNamedBy, keptRemovals } from "../../../adapters/backup/kept-removals.ts";
 import { failedWrite } from "../../../core/rooms/storage.ts";
 import type { BoltId } from "../../../core/kernel/id.ts";
 import { drawSecret } from "../../admin-api/access/access-tokens.ts";
@@ -34,7 +37,7 @@ export interface BroughtBack {
 }
 
 export interface KeptOut {
-  /** What a server without peers accepts again; null if it has peers, or its present data cannot be read. */
+  /** What a server without peers accepts again; null if it has peers, or its present data cannot tell. */
   readonly broughtBack: BroughtBack | null;
   readonly hasNewAdminToken: boolean;
   /** The names of the access tokens that wait for `auth token confirm`. */
@@ -45,11 +48,13 @@ interface Restoring {
   /** The unpacked backup, and the key of its server. */
   readonly folder: string;
   readonly key: string;
+  /** When the backup was made. */
+  readonly createdMs: number;
   readonly dataDir: string;
   readonly nowMs: number;
 }
 
-export async function keepOut({ folder, key, dataDir, nowMs }: Restoring): Promise<KeptOut> {
+export async function keepOut({ folder, key, createdMs, dataDir, nowMs }: Restoring): Promise<KeptOut> {
   const scratch = join(folder, "check");
   const isSameServer = (await readPart(dataDir, "bolt", loadMemberMarker))?.key === key;
   const read = <Value>(part: string, load: (parent: string) => Value): Promise<Awaited<Value> | undefined> =>
@@ -57,10 +62,14 @@ export async function keepOut({ folder, key, dataDir, nowMs }: Restoring): Promi
   const replaced = await read("db", (parent) => loadCopyOf(join(parent, "db"), scratch));
   const tokens = await read("secrets", (parent) => loadTokenFile(parent, key).tokens);
   const backup = await loadCopyOf(join(folder, "db"), scratch);
-  if (replaced !== undefined) await addWrites(folder, keptRemovals(replaced, backup));
+  const writes = replaced === undefined ? [] : keptRemovals(replaced, backup, key);
+  await addWrites(folder, writes);
+  for (const digest of new Set(filesNamedBy(writes))) await keepFile(digest, dataDir, folder);
   // Data that are older than the backup, such as the snapshot of a disk, know nothing of what came after it.
   const isLost = replaced === undefined || (replaced.rows.length === 0 && backup.rows.length > 0);
-  const isLater = !isLost && journalEnd(replaced) >= journalEnd(backup);
+  const sinceMs = (await read("bolt", knownSinceMs)) ?? Infinity;
+  const isLater = !isLost && sinceMs <= createdMs && journalEnd(replaced) >= journalEnd(backup);
+  if (isLater) saveKeptSince(folder, sinceMs);
   const adminToken = isLater ? await read("secrets", (parent) => loadAdminToken(parent)) : undefined;
   replaceAdminToken(folder, adminToken ?? drawSecret());
   const file = loadTokenFile(folder, key);
@@ -104,6 +113,15 @@ async function addWrites(folder: string, writes: readonly Write[]): Promise<void
   );
   await close();
   if (failure !== null) throw new Refused(failedWrite(failure));
+}
+
+/** A file that cannot be read is left out. The server then reports it as missing, as after any damage. */
+async function keepFile(digest: string, dataDir: string, folder: string): Promise<void> {
+  const files = join("db", "files");
+  const bytes = await readPart(dataDir, "db", (parent) => readFileSync(join(parent, files, digest)));
+  if (bytes === undefined) return;
+  makeFolder(join(folder, files), secretFolderMode);
+  saveFile(join(folder, files, digest), bytes, secretFileMode);
 }
 
 function unloggedUses(replaced: SavedState, backup: SavedState, key: string): string[] {

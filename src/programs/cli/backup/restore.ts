@@ -93,11 +93,12 @@ export async function restoreBackup(session: Session, file: string, options: Res
       const unpacked = await unpackChecked(session, backup, folder);
       if (!options.force && !options.dryRun) await requireOriginalGone(backup.manifest, unpacked.pin);
       const question = `Replace the server in ${dataDir} with this backup of server ${backup.manifest.name}?`;
-      const kept = await keepOut({ folder, key: unpacked.json.key, dataDir, nowMs: session.host.nowMs() });
-      noteKeptOut(session, kept, folder, backup.manifest.createdMs);
+      const { createdMs } = backup.manifest;
+      const kept = await keepOut({ folder, key: unpacked.json.key, createdMs, dataDir, nowMs: session.host.nowMs() });
+      noteKeptOut(session, kept, folder, createdMs);
       if (isReplacing) warnOfOtherServer(session, dataDir, unpacked.json);
       if (isReplacing) await session.confirm(question, options.dryRun, "This replaces the server of this machine");
-      leaveRestoreNotice(folder, `the backup of ${wallText(backup.manifest.createdMs)}`, session.host.nowMs());
+      leaveRestoreNotice(folder, `the backup of ${wallText(createdMs)}`, session.host.nowMs());
       // Without peers, a kept server.yaml is all that is left of a later claim.
       const { config } = destination;
       if (config.mode === "spanner" && (hasPeers(folder) || !options.keepConfig) && loadMemberMarker(folder) !== null)

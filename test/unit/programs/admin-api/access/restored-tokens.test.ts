@@ -7,6 +7,7 @@ const rest = { role: "owner", createdBy: "admin", expiresMs: null, previous: nul
 const active: StoredToken = { ...rest, name: "ci", hash: "a", createdMs: 5, revokedMs: null };
 const revoked = { ...active, revokedMs: 7 };
 const rotated = { ...active, hash: "b", createdMs: 7 };
+const successor: StoredToken = { ...rotated, role: "viewer" };
 const former = { ...active, hash: "c", createdMs: 1 };
 // The time of revocation makes 0.6.0 refuse it too.
 const suspended = { ...active, revokedMs: 9, isSuspended: true };
@@ -14,6 +15,8 @@ const suspended = { ...active, revokedMs: 9, isSuspended: true };
 test.each<[string, StoredToken, StoredToken[], boolean, StoredToken]>([
   ["stays if later data have it", active, [active], true, active],
   ["stays rotated", active, [rotated], true, rotated],
+  ["gives way to a later one of its name", active, [successor], true, successor],
+  ["stays suspended by an earlier restore that knew nothing", active, [suspended], false, suspended],
   ["stays revoked, also by data that are not whole", active, [revoked], false, revoked],
   ["stays revoked if only the backup knows that", revoked, [active], true, revoked],
   ["stays suspended by an earlier restore", active, [suspended], true, suspended],
