@@ -43,8 +43,6 @@ export class Orders {
   readonly begun = new Map<string, Begun>();
   /** The ids of the pauses that a server has named when its clock was trusted. */
   readonly #replaced = new Set<string>();
-  /** The time of a server at the question that comes before that, when it is not turned back yet. */
-  readonly #wrongTimes = new Map<SentRequest, number>();
   readonly #scene: Scene;
   /** The orders that end pauses, and those that remove bolts. */
   readonly #ends: SentRequest[] = [];
@@ -59,10 +57,6 @@ export class Orders {
   onRequest(sent: SentRequest): void {
     const { type } = sent.request;
     if (isDryRun(sent.request)) return;
-    if (type === "made-in-future") {
-      const bolt = sent.to.bolt();
-      if (bolt !== null) this.#wrongTimes.set(sent, bolt.wallMs(sent.to.clock.monotonic(this.#scene.world.loop.nowUs)));
-    }
     if (type.startsWith("remove")) this.#removals.push(sent);
     if (type === "unfreeze" || type === "release") this.#ends.push(sent);
     if (["freeze", "unfreeze", "hold", "release"].includes(type)) this.#members.set(sent, this.#membersOf(sent.to));
@@ -101,10 +95,13 @@ export class Orders {
     const old = this.begun.get(id);
     if (old === undefined || !("forMs" in old.sent.request) || !("clockMs" in asked.request)) return;
     this.#replaced.add(id);
-    if ((old.pause.untilMs ?? 0) <= (this.#wrongTimes.get(asked) ?? 0)) return;
-    const untilMs = asked.request.clockMs + (old.sent.request.forMs ?? 0);
-    const pause = { ...old.pause, id: sha256Hex(`${id} anew`, id.length), untilMs };
-    const heard = new Map([...old.heard].filter(([server]) => server === asked.to));
+    const forMs = old.sent.request.forMs ?? 0;
+    const sinceUs = old.trustedUs ?? old.sent.sentUs;
+    const mayHaveRunOut =
+      (asked.sentUs - sinceUs) / 1_000 > forMs - slackMs ||
+      this.#clockFaultsAfter(sinceUs).some((one) => !("fault" in one && one.fault === "clock-jump" && one.by < 0));
+    const pause = { ...old.pause, id: sha256Hex(`${id} anew`, id.length), untilMs: asked.request.clockMs + forMs };
+    const heard = new Map([...old.heard].filter(([server]) => server === asked.to && !mayHaveRunOut));
     this.begun.set(pause.id, { ...old, pause, heard, ends: [], trustedUs: asked.sentUs });
   }
 
@@ -144,9 +141,14 @@ export class Orders {
   /** Whether nobody knows when a time is up there. A trusted clock is right until the next fault of a clock. */
   hasWrongClock(server: SimProcess, begun?: Begun): boolean {
     const trustedUs = begun?.sent.to === server ? begun.trustedUs : undefined;
-    const { history, struck } = this.#scene;
-    if (trustedUs === undefined) return struck.excuses("clock", [server]);
-    return history.events.some((one) => "fault" in one && one.fault.startsWith("clock-") && one.at > trustedUs);
+    if (trustedUs === undefined) return this.#scene.struck.excuses("clock", [server]);
+    return this.#clockFaultsAfter(trustedUs).length > 0;
+  }
+
+  #clockFaultsAfter(atUs: number): History["events"] {
+    return this.#scene.history.events.filter(
+      (one) => "fault" in one && one.fault.startsWith("clock-") && one.at > atUs,
+    );
   }
 
   /** A restore, a second server with its key, another spanner, or a cut may have taken an order from a server. */
