@@ -54,7 +54,12 @@ test("a halt shows with its cause, and the rollout is resumed, halted, freed of 
   await ann.order("Resume", "The rollout goes on.");
   await server("west").end("SIGKILL");
   await ann.sees("it waits for west");
+  await ann.sees("This server cannot reach the bolts of half of the machines or more");
   await ann.expectSound();
+  for (const name of ["a", "b", "c"]) {
+    const agent = new TrialAgent(`${name}.east.example.com`);
+    await agent.enrollHere(await tokenOf(east, agent.hostname), waitTimeoutMs);
+  }
   await ann.order("Go on without a bolt", "goes on without that bolt");
   await ann.begin("Abort", {});
   await ann.sees("left on machines: package figlet.");
@@ -64,7 +69,7 @@ test("a halt shows with its cause, and the rollout is resumed, halted, freed of 
 
   await ann.begin("Freeze", { Reason: "<b>sale</b>", For: "3d" });
   await ann.sees("west cannot be reached");
-  await ann.sees("The pattern matches 2 machines.");
+  await ann.sees("The pattern matches 5 machines.");
   await ann.confirm("Frozen:");
   await ann.sees("Machines served there may still get new versions.");
   await ann.close();

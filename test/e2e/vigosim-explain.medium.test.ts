@@ -22,7 +22,7 @@ test("an oracle is found by its id in either case or by its name, and lists its 
     expect(JSON.parse((await vigosim(["explain", id, "-o", "jsonl"])).stdout)).toMatchObject({
       kind: "oracle",
       id: "I17",
-      limitations: ["version-out-of-reach", "machine-ahead"],
+      limitations: ["version-out-of-reach", "machine-ahead", "both-disks-lost"],
     });
 });
 

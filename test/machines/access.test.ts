@@ -37,7 +37,8 @@ test.each(roles)("AC-1 every command is forbidden to the role %s exactly when it
   for (const { path, line } of sampleLines()) {
     asked.length = 0;
     const { code, out, err } = await run(line, undefined, host);
-    const isForbidden = asked.some((verb) => !allows(role, verbs[verb].role));
+    // Only the local socket confirms a suspended token.
+    const isForbidden = asked.some((verb) => verb === "auth-token-confirm" || !allows(role, verbs[verb].role));
     expect([line, (path === "doctor" ? out : err).includes("FORBIDDEN")]).toEqual([line, isForbidden]);
     if (isForbidden) expect({ line, code }).toEqual({ line, code: path === "doctor" ? 1 : 4 });
   }

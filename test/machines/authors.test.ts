@@ -173,11 +173,13 @@ async function mergeLists(): Promise<void> {
   const west = server("west");
   cpSync(home(".config"), home("bobs", ".config"), { recursive: true });
   await west.end();
-  expect(await cli("authors remove anne --key bob")).toMatch(/^0 /u);
+  expect(await cli("authors remove anne --key bob")).toMatch(/^3 .*ORDER_UNCONFIRMED/su);
   await east.end();
   west.start([], programs.vigosrv);
   await west.ready();
-  expect(await cli("authors need 1 --key bob", "west", { homeFolder: home("bobs") })).toMatch(/^0 /u);
+  expect(await cli("authors need 1 --key bob", "west", { homeFolder: home("bobs") })).toMatch(
+    /^3 .*ORDER_UNCONFIRMED/su,
+  );
   machine().start();
   await soon(() => machine().status().authors).toMatchObject({ list: { number: 7 } });
   east.start([], programs.vigosrv);

@@ -23,6 +23,9 @@ const leftOut = [
   "found/rollouts/a-bolt-restarts-while-one-that-has-come-back-to-a-rollout-is-cut-off.yaml",
   "found/rollouts/a-bolt-that-has-come-back-to-a-rollout-",
   "found/rollouts/a-machine-that-took-a-version-back-gets-the-fix-first.yaml",
+  // These hit a moment that has moved, because bolts now ask each other about a publish, and about the uses of a token.
+  "found/policy/rollback-ends-a-run-that-waits-for-a-file.yaml",
+  "found/standby/a-machine-is-sent-to-the-standby-after-a-rename-that-nobody-heard-of.yaml",
 ];
 
 test("RL-7 the scenarios of the last release still pass", longTest, async () => {

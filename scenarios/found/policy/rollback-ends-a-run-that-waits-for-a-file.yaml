@@ -17,5 +17,5 @@ steps:
   - {at: 40s400ms, do: publish-crates, on: b4, says: at 40s worse, lines: [{match: web2.*, crates: [assets, accounts, tools, web], port: 82}, {match: web1.b2.example.com, crates: [base, web, accounts, db, assets], port: 81}, {match: "*", crates: [assets, accounts, tools]}], without: ["line /etc/my.cnf: port= in mysqld", file /etc/site.conf, "line /etc/my.cnf: port= in mysqld"], edition: 1}
   - {at: 40s600ms, do: roll-back-by, on: b4, versions: 2, dry_run: first}
 expect:
-  - {at: 47s, expect: {envoy: till3.b3.example.com, status: failed}}
+  - {at: 45s500ms, expect: {envoy: till3.b3.example.com, status: failed}}
   - {at: 1m, expect: {envoy: till3.b3.example.com, status: converged}}
