@@ -26,6 +26,8 @@ test("the command of each point replays its worst figure", () => {
 
 test("failed seeds show in the table, with a command that fails again", () => {
   const cwd = sweepFolder();
+  // Loss only slows a simulated stream, so the policy does arrive in the end.
+  writeFileSync(join(cwd, "my scenario.yaml"), sweptScenario.replace("at: 80s", "at: 23s"));
   const { status, stdout } = typed(cwd, "vigosim sweep 'my scenario.yaml' --set loss=0,100% --seeds 1..2 --out here");
   expect(status).toBe(1);
   expect(stdout).toMatch(/^loss +seeds +failed .*\n0% +2 +0 .*\n100% +2 +2 /u);

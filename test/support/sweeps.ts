@@ -13,7 +13,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: all, by: b1}
   - {at: 20s, fault: loss, share: 5%}
-  - {at: 60s, do: publish, on: b1, says: x}
+  - {at: 21s, do: publish, on: b1, says: x}
 expect: [{at: 80s, expect: {that: one policy everywhere}}]
 settle: 1m
 `;
