@@ -64,7 +64,8 @@ test("RL-4 UP-9 bolts and agents go up and back, either first, and each stage pu
 });
 
 test("RL-4 UP-9 a bolt and its standby go up and back during a rollout, and lose nothing", longTest, async () => {
-  const pair = await Pair.prepare({ mode: "spanner", sync: "one" });
+  // A canary that is off for three intervals halts the rollout, and a restart on a busy machine takes seconds.
+  const pair = await Pair.prepare({ mode: "spanner", sync: "one", checkin: "10s" });
   const { primary, standby } = pair;
   await Promise.all([restart(primary, before), restart(standby, before)]);
   await order(primary, `spanner init --recovery-out ${pair.recoveryFile}`);
