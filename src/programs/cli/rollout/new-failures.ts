@@ -15,6 +15,7 @@ import { failureRowsMax } from "../../../core/protocol/runs.ts";
 import { fetchVersion } from "../authors/live.ts";
 import { askVersions, isDone, type Version } from "../git/commit-history.ts";
 import { refusalIn, type Answer, type Session } from "../session.ts";
+import { pagesFrom } from "../../admin-api/paging.ts";
 
 type Failing = Answer<"run-failing">["envoys"][number];
 
@@ -56,12 +57,9 @@ export async function whyFailing(session: Session, version: number): Promise<Ref
 
 async function failingSince(session: Session, version: number, resource: string | null): Promise<Failing[]> {
   const failing: Failing[] = [];
-  let cursor: string | null = null;
-  do {
-    const page: Answer<"run-failing"> = await session.ask("run-failing", { resource, cursor, limit: failureRowsMax });
+  const ask = (cursor: string | null) => session.ask("run-failing", { resource, cursor, limit: failureRowsMax });
+  for await (const page of pagesFrom(null, ask, ({ envoys }) => envoys.length))
     failing.push(...page.envoys.filter(({ sinceVersion }) => sinceVersion === version));
-    cursor = page.next;
-  } while (cursor !== null);
   return failing;
 }
 

@@ -46,9 +46,12 @@ const tokenForm = recordForm<SavedEnrollmentToken>({
 /** The tokens on disk at a start. */
 export function savedEnrollmentTokens(settings: ReadonlyMap<string, string>): readonly KeptEnrollmentToken[] {
   const saved = jsonSetting(settings, settingNames.tokens, listForm(tokenForm)) ?? [];
-  return saved.map(({ id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is, bolts, isTotal }) => {
-    return { id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is, bolts, isTotal };
-  });
+  return saved.map(storedFields);
+}
+
+function storedFields(token: SavedEnrollmentToken): SavedEnrollmentToken {
+  const { id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked, bolts, isTotal } = token;
+  return { id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked, bolts, isTotal };
 }
 
 /**
@@ -119,21 +122,5 @@ export function tokensSetting({ tokens }: EnvoysRoom): {
   readonly name: string;
   readonly value: string;
 } {
-  const saved = tokens.map(
-    ({
-      id,
-      genesis,
-      issuer,
-      pattern,
-      count,
-      madeMs,
-      expiresMs,
-      isRevoked: is,
-      bolts,
-      isTotal,
-    }): SavedEnrollmentToken => {
-      return { id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is, bolts, isTotal };
-    },
-  );
-  return { type: "setting", name: settingNames.tokens, value: JSON.stringify(saved) };
+  return { type: "setting", name: settingNames.tokens, value: JSON.stringify(tokens.map(storedFields)) };
 }
