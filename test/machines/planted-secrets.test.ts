@@ -12,7 +12,7 @@ import { TrialFleet } from "../support/trial-fleet.ts";
 const planted = ["Crate-7f3a91-pw", "Line-c04be2-pw", "Next-5d18f6-pw", "Unused-e92b07-pw"] as const;
 const hostname = "web1.west.example.com";
 /** Where secrets belong. */
-const stores = /\/data\/(?:db|stacks|secrets)\/|\/\.vigo\/work|\/machine\/(?:conf|made|env)$/u;
+const stores = /\/data\/(?:db|stacks|secrets)\/|\/\.vigo\/(?:work|former-secrets)|\/machine\/(?:conf|made|env|seen)$/u;
 
 function writeStacks({ dataDir }: TrialServer, ofLine: string): void {
   const crate = `secrets: {one: ${planted[0]}, unused: ${planted[3]}}
@@ -25,6 +25,7 @@ resources:
   - command: tell
     run: 'cat /proc/$$/cmdline /proc/$PPID/cmdline > ps; echo "$PW"; cat conf; false'
     env: {PW: "{{ two }}"}
+  - {command: recall, run: 'echo "$PW" >> seen; echo seen: $(sort -u seen); false', env: {PW: "{{ two }}"}}
 `;
   for (const [name, text] of Object.entries({
     "configcrates/app.vgo": crate,
@@ -54,8 +55,11 @@ async function usePolicy(east: TrialServer, agent: TrialAgent): Promise<unknown[
   expect(await say("config publish --yes")).toContain("CONFIG_INVALID");
   writeStacks(east, planted[2]);
   expect(await say(`config publish --dry-run --on ${hostname}`)).toContain("a secret may be among them");
-  for (const line of ["publish --dry-run -o json", "publish --yes", "rollback 1 --yes"])
+  for (const line of ["publish --dry-run -o json", "publish --yes", "rollback 1 --yes"]) {
     expect(await say(`config ${line}`)).toMatch(/^0/u);
+    if (line.includes("--yes"))
+      await expect.poll(() => say(`runs show ${hostname}`), { interval: 500 }).toContain("seen: (secret) (secret)");
+  }
   const dry = await agent.vigo("run", "--dry-run");
   return [...printed, dry, agent.status(), await east.ask("config-diff", { version: "2" })];
 }

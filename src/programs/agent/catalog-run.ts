@@ -97,7 +97,7 @@ export async function runCatalog(
 }
 
 /** The resources of a catalog, or the reason why it cannot be decoded. */
-function resourcesOf({ bytes }: Catalog): readonly Resource[] | string {
+export function resourcesOf({ bytes }: Catalog): readonly Resource[] | string {
   const read = decoded(bytes);
   // A bolt sends only policies that it can read, so this agent is older than its bolt.
   return read instanceof Malformed

@@ -1,6 +1,6 @@
 /**
- * Keeps out of a run's report the secrets of its catalog, private keys, and the lines of files that contain or once
- * contained a secret (SC-4, SC-5, SC-10).
+ * Keeps out of a run's report the secrets of its catalog and of earlier ones, private keys, and the lines of files that
+ * contain or once contained a secret (SC-4, SC-5, SC-10, SC-11).
  */
 import { escapeUnsafe } from "../../core/kernel/text.ts";
 import { fillAll } from "../../core/policy/fill.ts";
@@ -8,6 +8,7 @@ import { hidePrivateKeys, privateKeysIn } from "../../core/policy/private-keys.t
 import { leavesContent, type Resource } from "../../core/policy/resource.ts";
 import { hiddenText, maskOf, secretsOf } from "../../core/policy/secrets.ts";
 import { pathOf } from "../../core/policy/subject.ts";
+import { formerSecretsIn } from "./former-secrets.ts";
 import { plainText } from "./resources/commands/program-output.ts";
 import { RunNotes } from "./run-notes.ts";
 
@@ -17,23 +18,20 @@ const encodedPiece = { longest: 8, shortest: 4 } as const;
 const keyPiece = 24;
 
 export class RunSecrets {
-  readonly #hideSecrets: (text: string) => string;
+  readonly #stateFolder: string | null;
+  /** Built when the first text is reported, which a run without a change never does. */
+  #hideSecrets: ((text: string) => string) | null = null;
   readonly #catalog: readonly Resource[];
   /** The Base64 lines of the private keys found so far. */
   readonly #keys = new Set<string>();
-  /** Built when the first text is reported, so that a run without a change does not search its catalog for keys. */
   #hideKeys: ((text: string) => string) | null = null;
-  #isSearched = false;
   readonly #notes: RunNotes<{ readonly path: string }> | null;
   /** The files that may hold a secret, of this policy or an earlier one. `#notes` keeps them between runs. */
   readonly #paths: Set<string>;
 
   constructor(catalog: readonly Resource[], stateFolder: string | null) {
     const users = catalog.filter((resource) => secretsOf(resource).length > 0);
-    const values = [...new Set(users.flatMap(secretsOf))];
-    const hidePlain = maskOf(values.flatMap(spellingsOf));
-    const hideEncoded = base64MaskOf(values);
-    this.#hideSecrets = (text) => hidePlain(hideEncoded(text));
+    this.#stateFolder = stateFolder;
     this.#catalog = catalog;
     this.#notes =
       stateFolder === null ? null : new RunNotes(stateFolder, "secret-files", ({ path }) => typeof path === "string");
@@ -43,11 +41,20 @@ export class RunSecrets {
 
   hide(text: string): string {
     if (text === "") return text;
-    // `fillAll` is used only to visit every text of the catalog.
-    if (!this.#isSearched) fillAll(this.#catalog, (one) => this.#addKeysIn(one));
-    this.#isSearched = true;
+    this.#hideSecrets ??= this.#search();
     this.#hideKeys ??= maskOf([...this.#keys], keyPiece);
     return this.#hideSecrets(this.#hideKeys(hidePrivateKeys(text)));
+  }
+
+  /** Notes the keys of the catalog, and returns a function that hides the secrets. */
+  #search(): (text: string) => string {
+    // `fillAll` is used only to visit every text of the catalog.
+    fillAll(this.#catalog, (one) => this.#addKeysIn(one));
+    const former = this.#stateFolder === null ? [] : formerSecretsIn(this.#stateFolder);
+    const values = [...new Set([...this.#catalog.flatMap(secretsOf), ...former])];
+    const hidePlain = maskOf(values.flatMap(spellingsOf));
+    const hideEncoded = base64MaskOf(values);
+    return (text) => hidePlain(hideEncoded(text));
   }
 
   /**

@@ -25,6 +25,8 @@ import { gatherFacts } from "./machine-facts.ts";
 import { termsText } from "../../adapters/wording/pause-text.ts";
 import { byClock, type Pause } from "../../core/roster/pause-rows.ts";
 import type { ApplyOptions } from "./apply.ts";
+import { resourcesOf } from "./catalog-run.ts";
+import { rememberSecrets } from "./former-secrets.ts";
 import { DownloadNote } from "./download-note.ts";
 import { Fetches } from "./resources/downloads/fetches.ts";
 
@@ -195,7 +197,14 @@ function onLost({ at, why, isReplaced }: LostConnection, agent: AgentProcess, lo
 /** Also drops the cached source files when there is no catalog, because no run will come to do that. */
 function saveWork(state: StateDir, work: SavedWork): void {
   if (work.policy?.catalog === null) new SourceCache(state.folder).keepOnly([]);
+  rememberSecretsOf(work, state);
   state.unsaved.save("the policy with its runs", () => state.saveWork(work));
+}
+
+function rememberSecretsOf(work: SavedWork | null, { folder }: StateDir): void {
+  const catalog = work?.policy?.catalog ?? null;
+  const resources = catalog === null ? [] : resourcesOf(catalog);
+  if (typeof resources !== "string") rememberSecrets(folder, resources);
 }
 
 /** The enrollment is read when the first file is needed: the agent may have been handed over since its run began. */
@@ -254,6 +263,8 @@ function bootOf(
   state.unsaved.save("the second copies of key and enrollment", () => state.mend());
   state.unsaved.save("the second copy of the authors", () => gate.repair());
   const work = gate.restore(state.loadWork());
+  // An earlier release has noted none, and the first answer of a bolt may replace the catalog.
+  rememberSecretsOf(work, state);
   const unfinished = state.loadUnfinished();
   const hasAuthors = gate.isOn();
   const pauses = state.holds.taken();

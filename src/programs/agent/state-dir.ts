@@ -42,6 +42,7 @@ import {
   enrollmentBytesMax,
   workBytesMax,
 } from "../../core/wire/agent-state.ts";
+import { formerSecretsName } from "./former-secrets.ts";
 import { HoldFiles } from "./holds.ts";
 import { lockInMemory, lockOnDisk, stateLockHolder } from "./state-lock.ts";
 import { UnsavedState } from "./unsaved-state.ts";
@@ -368,6 +369,7 @@ export class StateDir {
       removeFile(backupPathOf(this.#path(name)));
       removeFile(this.#path(name));
     }
+    removeFile(join(this.folder, formerSecretsName));
     saveBothCopies(this.#path("key"), seed, secretFileMode);
     this.savePlace(place);
     this.holds.saveTaken([], false);

@@ -1,5 +1,5 @@
 /** An agent on its state directory: a disk that takes nothing, and a process that dies in the midst of a run. */
-import { mkdirSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { startAgent } from "../../../../src/programs/agent/running-agent.ts";
@@ -12,6 +12,8 @@ import { catalogFingerprint } from "../../../../src/core/policy/live.ts";
 import { createLoggers } from "../../../../src/adapters/os/log.ts";
 import { encodeAgentReply } from "../../../../src/core/wire/agent-frames.ts";
 import { signFallback } from "../../../../src/core/wire/statements.ts";
+import { createEd25519 } from "../../../../src/adapters/crypto/ed25519.ts";
+import { a, applyIn } from "../../../support/apply-catalog.ts";
 import { counts } from "../../../support/agent-harness.ts";
 import { enrolledState, owner } from "../../../support/enrolled-state.ts";
 import { genesis } from "../../../support/peer-ends.ts";
@@ -86,6 +88,37 @@ test("SK-5 vigo status says that the policy is too new, until a bolt serves one 
   expect(said()).toMatch(/^policy: +version 1,/mu);
   life.process.onPush();
   await expect.poll(said).not.toContain("refused:");
+});
+
+test("SC-11 a run hides the secrets that an earlier release has left in its catalog, and those of later ones", async () => {
+  const state = enrolled();
+  const catalogWith = (secret: string) => {
+    const bytes = encodeCatalog([a("command", { secrets: [secret] })]);
+    return { bytes, fingerprint: catalogFingerprint(bytes) };
+  };
+  state.saveWork({ policy: { version: 1, catalog: catalogWith("first-zebra") }, queue: [], last: null });
+  const served = { nextMs: 60_000, spreadMs: 1, fallback: null, wantsRun: false, push: 0 } as const;
+  const reply = encodeAgentReply({ type: "policy", version: 2, catalog: catalogWith("second-otter"), ...served });
+  startAgent({
+    state,
+    log,
+    enrollment: null,
+    isOnce: true,
+    openConnections: () => ({ send: async () => ({ ok: true, reply }), close: () => undefined }),
+    apply: () => new Promise(() => undefined),
+    onStep: () => undefined,
+    onApplied: () => undefined,
+    onFailed: () => undefined,
+  });
+  await expect.poll(() => state.loadWork()?.policy?.version).toBe(2);
+  const tell = a("command", { run: "echo first-zebra and second-otter; false" });
+  const { outcomes } = await applyIn(tempFolder(), [tell], { stateFolder: state.folder });
+  expect(outcomes[0]?.detail).toContain("(secret) and (secret)");
+  const path = join(state.folder, "former-secrets");
+  expect(statSync(path).mode & 0o777).toBe(0o600);
+  // A copy of the disk that becomes another machine keeps them no more than it keeps the catalog.
+  state.replaceIdentity(state.openKey(createEd25519()), state.loadPlace());
+  expect(existsSync(path)).toBe(false);
 });
 
 test("EV-15 a process that dies in a run leaves word of it, and the next one waits for its bolt", async () => {

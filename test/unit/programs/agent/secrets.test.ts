@@ -11,6 +11,7 @@ import { leavingOf } from "../../../../src/core/policy/leaving.ts";
 import { lineResources, LivePolicy } from "../../../../src/core/policy/live.ts";
 import type { Policy, SourceFile } from "../../../../src/core/policy/policy.ts";
 import type { Resource } from "../../../../src/core/policy/resource.ts";
+import { formerSecretsIn, rememberSecrets } from "../../../../src/programs/agent/former-secrets.ts";
 import { a, applyIn, outcomeIn } from "../../../support/apply-catalog.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
@@ -106,6 +107,16 @@ test.each(['echo "$PW"', "cat conf", 'echo "$PW" | cut -c3-12', 'printf %s "$PW"
     expect(outcomes[1]?.detail).not.toMatch(/Q|UVFR/u);
   },
 );
+
+test("SC-11 of former secrets the latest are kept, and one that comes back counts as new", () => {
+  const folder = tempFolder();
+  const remember = (...secrets: string[]): void => rememberSecrets(folder, [a("command", { secrets })]);
+  const long = Array.from({ length: 70 }, (_, at) => `${at}`.padEnd(4_096, "x"));
+  for (const secret of long) remember(secret);
+  remember(long[10], "abc");
+  remember();
+  expect(formerSecretsIn(folder)).toEqual([long[10], ...long.slice(11).toReversed(), ...long.slice(6, 10).toReversed()]);
+});
 
 test("SC-5 a file with a secret is private, and no dry run shows its lines until it has none", async () => {
   const root = tempFolder();
