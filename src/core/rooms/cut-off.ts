@@ -28,7 +28,8 @@ export function isCutOff(world: World, beaconOf: (bolt: BoltId) => SignedBeacon 
   return away > 0 && 2 * away >= all;
 }
 
-function unreachedBolts({ roster, self, links }: World): readonly BoltId[] {
+/** The members that this bolt has no link to, and that are not declared dead. */
+export function unreachedBolts({ roster, self, links }: World): readonly BoltId[] {
   const view = roster.view();
   return view.members.flatMap(({ id }) => (id === self || links.has(id) || isLost(view, id) ? [] : id));
 }
