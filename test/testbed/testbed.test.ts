@@ -211,7 +211,7 @@ test("a bug in the core fails in both worlds", async () => {
 });
 
 test("a bug in a carrier fails in the real world alone, whose logs are kept", async () => {
-  const vigosim = withBug(/sender\.send\(bytes, port,/u, "sender.send(bytes.subarray(1), port,");
+  const vigosim = withBug(/sender\.send\((bytes\d*), port,/u, "sender.send($1.subarray(1), port,");
   const ended = await start(removal, ["--grace", "5s", "-o", "json"], vigosim).ended;
   const failure: unknown = expect.arrayContaining([
     expect.stringContaining("expect: does not hold then: on b1, multicast works"),
