@@ -73,7 +73,8 @@ test(
       await pair.servedBy(primary);
       await mend();
       await until("writes go on", () => primary.log().includes("writes go on", logged));
-      await order(primary, "config publish --yes");
+      // With sync: none it is published, but the standby is still away and cannot confirm it.
+      expect((await cli(primary, ["config", "publish", "--yes"])).code).toBe(mend === relax ? 3 : 0);
       await moreRuns(pair);
     }
     expect(agents.map(({ asked }) => asked.size)).toEqual([1, 1, 1]);
