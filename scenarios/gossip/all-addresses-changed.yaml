@@ -1,5 +1,5 @@
 name: all addresses changed at once
-about: The whole site is renumbered. Multicast finds everyone again; PROFILEs carry the new addresses and streams come back without anyone's help.
+about: The whole site is renumbered. Hints by multicast carry the new addresses, and streams come back without anyone's help.
 bolts: {count: 4, patterns: "*.{name}.example.com", tier1: 5s}
 steps:
   - {at: 0s, do: found, on: b1}

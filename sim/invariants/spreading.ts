@@ -1,7 +1,7 @@
 /**
  * Checks that in a calm world a new row is pushed, and reaches every linked bolt without waiting for the next heartbeat
- * or audit (I19). Otherwise a broken path would hide behind the slower ones. A row that names machines is never
- * multicast (GS-25).
+ * or audit (I19). Otherwise a broken path would hide behind the slower ones. No row is multicast, and no
+ * profile unless a server has run the last release (GS-25).
  */
 import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
@@ -21,16 +21,10 @@ const calmBeforeUs = 15_000_000;
 const rowsMax = 1_000;
 /** Within so many heartbeats after its clone has stopped, the other bolts hear a bolt again. */
 const heardAgainWithin = 8;
-/** A bolt multicasts its own row so often, if at all. */
-const copiesMax = 3;
-/** Of many rows at once, a bolt may drop copies, or forget that it has heard them. */
-const burstRows = 8;
 /** A replayed heartbeat counts as heard for so many intervals. */
 const heardForIntervals = 3;
 /** The most servers of a world in which gossip is judged, because the cost grows with their square. */
 const serversMax = 24;
-/** These rows name machines. */
-const privateKinds = new Set(["pin", "stage", "rollout", "pause"]);
 
 interface Written {
   readonly row: SignedRow;
@@ -40,10 +34,6 @@ interface Written {
   readonly peers: readonly SimProcess[];
   /** Those of them to which the author owed a push, and sent none. */
   readonly unpushed: readonly SimProcess[];
-  /** How often each bolt has multicast it. */
-  readonly copies: Map<SimProcess, number>;
-  /** How often each other bolt had done so when it heard the row by multicast, which ends its relaying. */
-  readonly heardAfter: Map<SimProcess, number>;
 }
 
 export class Spreading implements Oracle {
@@ -51,6 +41,7 @@ export class Spreading implements Oracle {
   #written: Written[] = [];
   /** Until when a replay may make a bolt believe that it hears the multicast of another segment. */
   #misledUntilUs = 0;
+  #hasLastReleaseRun = false;
 
   constructor(stage: Stage) {
     this.#stage = stage;
@@ -64,24 +55,17 @@ export class Spreading implements Oracle {
 
   onInput(by: SimProcess, input: Input, effects: readonly Effect[]): void {
     const { world } = this.#stage;
-    if (!isSmall(world)) return;
-    if (input.type === "stored") this.#onStored(by, input, effects, world);
-    if (input.type === "message" && input.via === "multicast" && input.message.type === "row") {
-      const written = this.#find(input.message.row);
-      if (written?.by !== by && written?.heardAfter.has(by) === false)
-        written.heardAfter.set(by, written.copies.get(by) ?? 0);
-    }
+    if (input.type === "stored" && isSmall(world)) this.#onStored(by, input, effects, world);
+    // For 0.6.0, which multicasts rows and profiles, and needs the profiles of the others.
+    const isLastRelease = by.config.softwareVersion.startsWith("0.6.");
+    this.#hasLastReleaseRun ||= isLastRelease;
+    if (isLastRelease) return;
     for (const effect of effects) {
-      if (effect.type !== "multicast" || effect.message.type !== "row") continue;
-      const { body } = effect.message.row.message;
-      if (privateKinds.has(body.kind)) return this.#stage.fail("I19", by, `multicasts a ${body.kind}`);
-      const copies = this.#find(effect.message.row)?.copies;
-      copies?.set(by, 1 + (copies.get(by) ?? 0));
+      if (effect.type !== "multicast") continue;
+      const { type } = effect.message;
+      if (type === "hint" || (type === "profile" && this.#hasLastReleaseRun)) continue;
+      return this.#stage.fail("I19", by, `multicasts a ${type}`);
     }
-  }
-
-  #find({ message }: SignedRow): Written | undefined {
-    return this.#written.find(({ row }) => row.message.id === message.id);
   }
 
   #onStored(
@@ -105,15 +89,7 @@ export class Spreading implements Oracle {
           members.some(({ id }) => id === peer.id) &&
           lacksPush(item.row, peer, reachesByMulticast(by, peer, world), effects),
       );
-      this.#written.push({
-        row: item.row,
-        by,
-        atUs: world.loop.nowUs,
-        peers,
-        unpushed,
-        copies: new Map(),
-        heardAfter: new Map(),
-      });
+      this.#written.push({ row: item.row, by, atUs: world.loop.nowUs, peers, unpushed });
     }
   }
 
@@ -123,27 +99,13 @@ export class Spreading implements Oracle {
     if (this.#written.length === 0 || !isSmall(world)) return;
     const { nowUs } = world.loop;
     const calmUs = world.calm.clearForUs("links");
-    const isBurst = this.#written.length > burstRows;
     const due = this.#written.filter(({ atUs }) => atUs + spreadsWithinUs <= nowUs);
     this.#written = this.#written.slice(due.length);
     for (const written of due) {
       const calmBeforeRowUs = calmUs - (nowUs - written.atUs);
       if (!judges("I19 a new row spreads at once", calmBeforeRowUs >= calmBeforeUs && isAtWork(written.by))) continue;
-      if (judges("I19 a row is not one of a burst", !isBurst) && !this.#checkCopies(written)) continue;
       for (const peer of written.peers) this.#checkArrival(written, peer, calmBeforeRowUs);
     }
-  }
-
-  /** Returns whether each bolt has multicast the row as often as it should. */
-  #checkCopies({ row, by, copies, heardAfter }: Written): boolean {
-    for (const [sender, count] of copies) {
-      const most = heardAfter.get(sender) ?? copiesMax;
-      if (count === most || (count < most && sender !== by)) continue;
-      const how = count > most ? "often" : "seldom";
-      this.#stage.fail("I19", sender, `multicasts ${rowText(row)} too ${how}; copies: ${count}, due: ${most}`);
-      return false;
-    }
-    return true;
   }
 
   #checkArrival({ row, by, unpushed }: Written, peer: SimProcess, calmUs: number): void {

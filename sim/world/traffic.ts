@@ -66,7 +66,7 @@ export class Traffic {
 
   #datagramSize(packet: Packet<DatagramMessage>): number {
     const { message } = packet;
-    const signed = message.type === "beacon" ? message.beacon : message.type === "row" ? message.row : null;
+    const signed = message.type === "beacon" ? message.beacon : null;
     if (this.#inBytes || signed === null) return packet.bytes().length;
     return (this.#datagramSizes[signed.bytes.length] ??= packet.bytes().length);
   }

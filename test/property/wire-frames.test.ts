@@ -16,7 +16,6 @@ import { decodeBundle, encodeBundle, type OpenBundle } from "../../src/core/wire
 import {
   checkBeacon,
   datagramKeys,
-  datagramOf,
   isMacRight,
   signedBytesOf,
   signBeacon,
@@ -42,6 +41,7 @@ import {
 import { keyOf, signerOf, toySignatures } from "../support/toy-signatures.ts";
 import { sampled } from "../support/sampling.ts";
 import { anyCharacter } from "../support/any-character.ts";
+import { datagramOf } from "../support/datagrams.ts";
 
 const bytesOf = (length: number): fc.Arbitrary<Uint8Array> => fc.uint8Array({ minLength: length, maxLength: length });
 const hexOf = (length: number): fc.Arbitrary<string> => bytesOf(length).map(toHex);

@@ -4,7 +4,7 @@
  */
 import type { Keyring, StateMachine } from "../bolt/machine.ts";
 import type { AgentReply, AgentRequest } from "../fleet-model/agent.ts";
-import { required } from "../kernel/assert.ts";
+import { Bug, required } from "../kernel/assert.ts";
 import type { Malformed } from "../kernel/bytes.ts";
 import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
 import type { Micros } from "../kernel/time.ts";
@@ -12,17 +12,18 @@ import type { PeerNotification } from "../protocol/peer.ts";
 import { decodeAgentRequest, replySealer } from "../wire/agent-frames.ts";
 import {
   datagramKeys,
-  datagramOf,
   foreignTag,
   frameDatagram,
   genesisTagOf,
+  signedBytesOf,
+  signHint,
   type DatagramKeys,
   type DropReason,
 } from "../wire/datagram.ts";
 import type { Frame } from "../wire/frame.ts";
 import { decodeFrame, sealFrame } from "../wire/frames.ts";
 import { DatagramGate } from "../wire/gate.ts";
-import type { Verifier } from "../wire/signatures.ts";
+import type { Signer, Verifier } from "../wire/signatures.ts";
 import { profilePart } from "../wire/profile-parts.ts";
 
 export type DatagramResult =
@@ -47,13 +48,14 @@ export class Codec {
   /** Encodes a frame. The encoders are arrow functions so that they can be passed as callbacks. */
   readonly encode = (frame: Frame): Uint8Array => sealFrame(frame);
 
-  /** Encodes a datagram. Only members send datagrams, so `follow` has set the keys by then. */
-  readonly encodeDatagram = (message: DatagramMessage): Uint8Array => {
+  /** Encodes a datagram; a hint is signed here. Only members send datagrams, so `follow` has set the keys by then. */
+  encodeDatagram(message: DatagramMessage, self: Signer): Uint8Array {
     const keys = required(this.#keys, "datagrams are sent by members only");
+    if (message.type === "beacon") return frameDatagram("beacon", signedBytesOf(message.beacon), keys);
+    if (message.type === "hint") return frameDatagram("hint", signHint(message.hint, self), keys);
     if (message.type === "profile") return frameDatagram("profile", profilePart(message.profile, message.part), keys);
-    const fits = message.type === "row" || message.type === "beacon" ? datagramOf(message, keys) : undefined;
-    return required(fits, `a ${message.type} does not go into a datagram`);
-  };
+    throw new Bug(`a ${message.type} does not go into a datagram`);
+  }
 
   /** Derives the datagram keys of the spanner with this genesis; null forgets them. */
   follow(genesis: RowId | null): void {
@@ -114,11 +116,8 @@ export class Codec {
     now: Micros,
     source: string,
   ): DatagramResult {
-    if (message.type === "row") {
-      if (message.row.message.genesis === keys.genesis || message.row.message.id === keys.genesis)
-        return { ok: true, message };
-      return this.#gate.drop("foreign");
-    }
+    if (message.type === "hint")
+      return message.hint.genesis === keys.genesis ? { ok: true, message } : this.#gate.drop("foreign");
     if (message.type === "profile") {
       if (message.profile.message.genesis !== keys.genesis) return this.#gate.drop("foreign");
       // By reference, every part carries the whole profile, so only the first one is passed on.

@@ -314,7 +314,7 @@ export class Driver {
     const { ports, codec } = this.#parts;
     switch (effect.type) {
       case "multicast":
-        return ports.net.multicast(packet(effect.message, codec.encodeDatagram));
+        return this.#multicast(effect.message);
       case "tell":
         return ports.net.send(
           effect.to,
@@ -360,10 +360,15 @@ export class Driver {
     }
   }
 
+  #multicast(message: DatagramMessage): void {
+    const { ports, codec } = this.#parts;
+    ports.net.multicast(packet(message, () => codec.encodeDatagram(message, this.#self())));
+  }
+
   #beacon({ beacon, multicast, to }: Extract<Effect, { type: "beacon" }>): void {
     const { ports, codec } = this.#parts;
     const message: PeerNotification = { type: "beacon", beacon: signBeacon(beacon, this.#self()) };
-    if (multicast) ports.net.multicast(packet(message, codec.encodeDatagram));
+    if (multicast) this.#multicast(message);
     if (to.length === 0) return;
     const frame = packet<Frame>({ type: "notification", message, heldMs: 0 }, codec.encode);
     for (const peer of to) ports.net.send(peer, frame);

@@ -79,6 +79,14 @@ export interface CheckedFiles {
   readonly why: string;
 }
 
+/** Where to dial a bolt. It has the incarnation and number of the beacon that it follows, and its author signs it. */
+export interface AddressHint extends Pick<Beacon, "genesis" | "author" | "incarnation" | "number"> {
+  readonly addresses: readonly string[];
+}
+
+/** So many addresses of the greatest length fit a datagram. */
+export const hintedAddressesMax = 3;
+
 /** One-way messages. `beacon` and `newest` relay signed beacons; a bolt sends its own by another effect. */
 export type PeerNotification =
   | { readonly type: "beacon"; readonly beacon: SignedBeacon }
@@ -86,7 +94,9 @@ export type PeerNotification =
   | { readonly type: "newest"; readonly beacon: SignedBeacon }
   /** `grounds` come only with the removal of the receiver. */
   | { readonly type: "row"; readonly row: SignedRow; readonly grounds?: readonly SignedRow[] }
-  /** Sent by multicast only, one datagram for each part. The receiver gets it once, when all parts have arrived. */
+  /** Sent by multicast only. */
+  | { readonly type: "hint"; readonly hint: AddressHint }
+  /** For 0.6.0, by multicast only, one datagram for each part. The receiver gets it once, when all parts have arrived. */
   | { readonly type: "profile"; readonly profile: SignedProfile; readonly part: number }
   /** Whether the sender receives multicast from the receiver, which then need not send unicast. */
   | {

@@ -1,15 +1,17 @@
 /**
- * Datagrams of the group: a beacon, one row or a part of a profile, at most 1,200 bytes. Cheap checks come first; the
- * MAC is keyed from the genesis hash, so it keeps strangers' noise from costing signatures but proves nothing (T15).
+ * Datagrams of the group: a beacon or a hint of addresses, at most 1,200 bytes. Cheap checks come first; the MAC is
+ * keyed from the genesis hash, so it keeps strangers' noise from costing signatures but proves nothing (T15).
  *
  *   magic 4 | kind 1 | spanner tag 4 | genesis tag 4 | mac 8 | signature 64 | payload
  */
-import { concat, decoding, equalBytes, Malformed, Reader, Writer } from "../kernel/bytes.ts";
+import { concat, decodeWhole, decoding, equalBytes, Malformed, Reader, Writer } from "../kernel/bytes.ts";
 import { hmacSha256, inDomain, sha256 } from "../kernel/digest.ts";
 import { toHex } from "../kernel/hex.ts";
 import { boltIdOf, idBytes, rowIdOf, type BoltId, type RowId } from "../kernel/id.ts";
 import { encodeUtf8 } from "../kernel/utf8.ts";
-import type { SignedRow } from "../roster/row.ts";
+import { rowLimits } from "../roster/row.ts";
+import { writeTexts } from "../roster/row-body.ts";
+import { hintedAddressesMax, type AddressHint } from "../protocol/peer.ts";
 import type { Beacon, Counters, SignedBeacon } from "../protocol/fleet.ts";
 import { asVerified, type Signer, type Verifier } from "./signatures.ts";
 import type { SignedBytes } from "./rows.ts";
@@ -21,9 +23,7 @@ const headBytes = 4 + 1 + 4 + 4 + 8 + 64;
 const beaconVersion = 1;
 export const beaconDomain = "vigo.beacon.1";
 const beaconPrefix = inDomain(beaconDomain, new Uint8Array(0));
-
-/** The largest payload of a row that is pushed by datagram. */
-export const pushedRowBytesMax: number = datagramBytesMax - headBytes;
+const hintPrefix = inDomain("vigo.hint.1", new Uint8Array(0));
 
 /** The tags and the MAC key of one spanner, for the cheap checks. */
 export interface DatagramKeys {
@@ -52,8 +52,8 @@ export function datagramKeys(genesis: RowId, spannerId: string): DatagramKeys {
   };
 }
 
-/** In the order of their codes, from 1. */
-const kinds = ["beacon", "row", "profile"] as const;
+/** In the order of their codes, from 1. For 0.6.0, rows and profiles are still read. */
+const kinds = ["beacon", "row", "profile", "hint"] as const;
 export type DatagramKind = (typeof kinds)[number];
 
 /** A datagram whose length, magic and tags are right. Its MAC and signature are not checked yet. */
@@ -110,7 +110,7 @@ export function isMacRight(framed: Framed, keys: DatagramKeys): boolean {
   return equalBytes(framed.mac, macOf(kindByte, framed, keys));
 }
 
-/** Author, incarnation and number of a beacon, before anything is proved. */
+/** Author, incarnation and number of a beacon or hint, before anything is proved. */
 export interface Stamp {
   readonly author: BoltId;
   readonly incarnation: number;
@@ -130,12 +130,12 @@ function macOf(kindByte: Uint8Array, signed: SignedBytes, keys: DatagramKeys): U
   return hmacSha256(keys.macKey, concat(kindByte, signed.signature, signed.payload)).slice(0, 8);
 }
 
+function writeStamp({ author, incarnation, number }: Stamp): Writer {
+  return new Writer().byte(beaconVersion).hex(author).varint(incarnation).varint(number);
+}
+
 export function encodeBeacon(beacon: Beacon): Uint8Array {
-  const writer = new Writer()
-    .byte(beaconVersion)
-    .hex(beacon.author)
-    .varint(beacon.incarnation)
-    .varint(beacon.number)
+  const writer = writeStamp(beacon)
     .varint(beacon.intervalMs)
     .varint(beacon.wallMs)
     .hex(beacon.digest)
@@ -175,25 +175,26 @@ function decodeBeacon(payload: Uint8Array, genesis: RowId): Beacon | Malformed {
   });
 }
 
-/** The signed bytes of a beacon; they include the genesis, which does not travel. */
-function signedPart(genesis: RowId, payload: Uint8Array): Writer {
-  return new Writer().fixed(beaconPrefix).hex(genesis).fixed(payload);
+/** The signed bytes of a beacon or hint; they include the genesis, which does not travel. */
+function signedPart(prefix: Uint8Array, genesis: RowId, payload: Uint8Array): Writer {
+  return new Writer().fixed(prefix).hex(genesis).fixed(payload);
+}
+
+function isSignedBy(author: BoltId, part: Writer, signature: Uint8Array, verifier: Verifier): boolean {
+  const key = idBytes(author);
+  return signature.length === 64 && verifier.acceptsKey(key) && verifier.verify(key, part.finish(), signature);
 }
 
 export function signBeacon(beacon: Beacon, signer: Signer): SignedBeacon {
   const payload = encodeBeacon(beacon);
-  const signature = signedPart(beacon.genesis, payload).lend((bytes) => signer.sign(bytes));
+  const signature = signedPart(beaconPrefix, beacon.genesis, payload).lend((bytes) => signer.sign(bytes));
   return asVerified(beacon, signer.id, payload, signature);
 }
 
 export function checkBeacon(signed: SignedBytes, genesis: RowId, verifier: Verifier): SignedBeacon | Malformed {
   const beacon = decodeBeacon(signed.payload, genesis);
   if (beacon instanceof Malformed) return beacon;
-  const publicKey = idBytes(beacon.author);
-  const holds =
-    signed.signature.length === 64 &&
-    verifier.acceptsKey(publicKey) &&
-    verifier.verify(publicKey, signedPart(genesis, signed.payload).finish(), signed.signature);
+  const holds = isSignedBy(beacon.author, signedPart(beaconPrefix, genesis, signed.payload), signed.signature, verifier);
   if (!holds) return new Malformed("beacon signature does not hold");
   return asVerified(beacon, beacon.author, signed.payload, signed.signature);
 }
@@ -204,14 +205,22 @@ export function trustBeacon(signed: SignedBytes, genesis: RowId): SignedBeacon |
   return beacon instanceof Malformed ? beacon : asVerified(beacon, beacon.author, signed.payload, signed.signature);
 }
 
-/** A beacon or row as one datagram, or undefined when it does not fit. */
-export function datagramOf(
-  message: { readonly beacon: SignedBeacon } | { readonly row: SignedRow },
-  keys: DatagramKeys,
-): Uint8Array | undefined {
-  const signed = "beacon" in message ? message.beacon : message.row;
-  const bytes = frameDatagram("beacon" in message ? "beacon" : "row", signedBytesOf(signed), keys);
-  return bytes.length > datagramBytesMax ? undefined : bytes;
+export function signHint(hint: AddressHint, signer: Signer): SignedBytes {
+  const writer = writeStamp(hint);
+  writeTexts(writer, hint.addresses);
+  const payload = writer.finish();
+  return { payload, signature: signedPart(hintPrefix, hint.genesis, payload).lend((bytes) => signer.sign(bytes)) };
+}
+
+export function checkHint(signed: SignedBytes, genesis: RowId, verifier: Verifier): AddressHint | Malformed {
+  const hint = decodeWhole(signed.payload, (reader) => ({
+    genesis,
+    ...decodeStamp(reader),
+    addresses: reader.list(hintedAddressesMax, (from) => from.text(rowLimits.addressBytes)),
+  }));
+  if (hint instanceof Malformed) return hint;
+  const holds = isSignedBy(hint.author, signedPart(hintPrefix, genesis, signed.payload), signed.signature, verifier);
+  return holds ? hint : new Malformed("hint signature does not hold");
 }
 
 /** Payload and signature of a genuine message, for passing on unchanged. */

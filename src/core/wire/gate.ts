@@ -10,6 +10,7 @@ import { secondUs, type Micros } from "../kernel/time.ts";
 import type { PeerNotification } from "../protocol/peer.ts";
 import {
   checkBeacon,
+  checkHint,
   isMacRight,
   readStamp,
   unframeDatagram,
@@ -26,13 +27,13 @@ import { checkProfile, checkRow } from "./rows.ts";
 export type HighWater = ReadonlyMap<BoltId, { readonly incarnation: number; readonly number: number }>;
 
 /**
- * How many datagrams may reach the costly signature check each second, and in one burst. Each author of beacons has a
- * budget of its own; all rows share one, and so do all profiles.
+ * How many datagrams may reach the costly signature check each second, and in one burst. Each author has one budget
+ * for its beacons and one for its hints; all rows share one, and so do all profiles.
  */
 const perSecond = 20;
 const burst = 40;
 
-/** Rows are pushed several times, and anyone may replay a beacon. So many recent datagrams are recognized cheaply. */
+/** Anyone may replay a datagram. So many recent ones are recognized cheaply. */
 const copiesRemembered = 2_048;
 
 export type Verdict =
@@ -60,14 +61,15 @@ export class DatagramGate {
     if (typeof framed === "string") return this.drop(framed);
     const mac = toHex(framed.mac);
     if (this.#passed.has(mac)) return this.drop("replayed");
-    const stamp = framed.kind === "beacon" ? readStamp(framed.payload) : null;
+    const stamp = framed.kind === "beacon" || framed.kind === "hint" ? readStamp(framed.payload) : null;
     if (stamp instanceof Malformed) return this.drop("malformed");
     const unwanted = stamp === null ? undefined : whyDropped(stamp, highWater);
     if (unwanted !== undefined) return this.drop(unwanted);
     // The MAC is checked before the rate limit, or anyone who has seen one beacon could use up its author's budget.
     if (!isMacRight(framed, keys)) return this.drop("mac");
     if (framed.kind === "profile") return this.#judgeProfile(framed, verifier, now);
-    if (!this.#spend(stamp?.author ?? "rows", now)) return this.drop("rate");
+    const budget = stamp === null ? "rows" : framed.kind === "hint" ? `hints of ${stamp.author}` : stamp.author;
+    if (!this.#spend(budget, now)) return this.drop("rate");
     const message = verifiedMessage(framed, keys, verifier);
     if (message === undefined) return this.drop("signature");
     this.#remember(mac);
@@ -132,6 +134,10 @@ function verifiedMessage(framed: Framed, { genesis }: DatagramKeys, verifier: Ve
   if (framed.kind === "row") {
     const row = checkRow(framed, verifier);
     return row instanceof Malformed ? undefined : { type: "row", row };
+  }
+  if (framed.kind === "hint") {
+    const hint = checkHint(framed, genesis, verifier);
+    return hint instanceof Malformed ? undefined : { type: "hint", hint };
   }
   const beacon = checkBeacon(framed, genesis, verifier);
   return beacon instanceof Malformed ? undefined : { type: "beacon", beacon };

@@ -1,6 +1,6 @@
 /**
- * Splits a PROFILE, which is too large for one datagram, into parts and joins them again. Each part carries the
- * signature of the whole profile, which shows which parts belong together.
+ * For 0.6.0, which multicasts profiles. Splits one into parts that fit a datagram, and joins them again. Each part
+ * carries the signature of the whole profile, which shows which parts belong together.
  *
  *   payload: number of the part 1 | number of parts 1 | bytes
  */

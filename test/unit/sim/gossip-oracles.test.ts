@@ -45,6 +45,13 @@ test("SM-9 I19 a row that a linked bolt lacks after seconds is reported, unless 
   expect(findingsAfter(true)).toEqual([]);
 });
 
+test.each(["row", "profile"])("SM-9 I19 GS-25 a bolt that multicasts a %s is reported", (type) => {
+  const { run } = playLines(calmPair.slice(0, 5).concat("settle: 10s"));
+  const stage = stageOf(run);
+  new Spreading(stage).onInput(run.bolt("b1"), { type: "due" }, [{ type: "multicast", message: { type } } as never]);
+  expect(stage.found()).toEqual([`I19 b1: multicasts a ${type}`]);
+});
+
 test("SM-9 I19 a bolt at rest that misses a heartbeat, or fetches rows, is reported", () => {
   const { run } = playLines(calmPair.slice(0, 5).concat("settle: 10s"));
   const { world } = run;

@@ -13,7 +13,7 @@ import { micros, NextDeadline, after, between, type Deadline, type Micros } from
 import type { BoltId } from "../../kernel/id.ts";
 import type { SavedState } from "../../protocol/durable.ts";
 import type { Beacon, SignedBeacon } from "../../protocol/fleet.ts";
-import type { PeerNotification } from "../../protocol/peer.ts";
+import type { AddressHint, PeerNotification } from "../../protocol/peer.ts";
 import type { Room, Handlers, EventHandlers } from "../room.ts";
 import type { Silence, StatusReport } from "../../protocol/status.ts";
 import type { CallOutcome, RoomEvent, World } from "../context.ts";
@@ -33,10 +33,10 @@ import {
 } from "./links.ts";
 import { onCheckDue, onQueryReply, beaconInReply, resumeQuery } from "./freshness.ts";
 import { onFarewell, onLinkWhileLeaving, onRowShown, startFarewell } from "./farewell.ts";
-import { nextPush, onPushesDue, onRowMessage, pushOwn, relayRows } from "./hot-push.ts";
+import { onRowMessage, pushOwn } from "./hot-push.ts";
 import { onRemovalShown, reviewShownRemoval, savedRemoval } from "./own-removal.ts";
 import type { ShownRemoval } from "../../roster/shown-removal.ts";
-import { onProfileMessage } from "./new-addresses.ts";
+import { onHint, onProfileMessage } from "./new-addresses.ts";
 import { onNotRepointed, onRepoint, onRepointed } from "./repoint.ts";
 import { isIsolated, multicastWorks, peerClocksMs, reportsOf, type PeerReport } from "./report.ts";
 import { onNotTaken, onOffered, onPresented, peerHandlers } from "./serving.ts";
@@ -106,7 +106,6 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
     state.phase = "stopping";
     sendLastBeacon(this.#room, ctx);
     writeHighWater(this.#room, ctx);
-    state.pushes.queue = [];
     state.exchanges.pending.clear();
   }
 
@@ -131,7 +130,9 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
           onRowShown(room, from, message.row, ctx);
           onRemovalShown(room, from, message.row, message.grounds, ctx);
         }
-        return onRowMessage(room, message.row, via, ctx);
+        return onRowMessage(message.row, ctx);
+      case "hint":
+        return onHint(room, message.hint);
       case "profile":
         return onProfileMessage(room, message.profile, ctx);
       case "hearing":
@@ -194,6 +195,11 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
   /** The addresses set by `spanner bolt repoint`. The map is replaced whenever one changes. */
   repointed(): ReadonlyMap<BoltId, string> {
     return this.#room.state.repointed;
+  }
+
+  /** The newest hint of each bolt. The map is replaced whenever one changes. */
+  hints(): ReadonlyMap<BoltId, AddressHint> {
+    return this.#room.state.hints;
   }
 
   /** Whether this room holds neither this beacon nor a later one of its incarnation. */
@@ -319,7 +325,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
         merged: (event) => this.#onMerged(event, ctx),
         "own-row": ({ row }) => {
           if (!hasPeers(ctx.world)) return;
-          pushOwn(room, row, ctx);
+          pushOwn(row, ctx);
           sendBeaconSoon(room, ctx);
         },
         reconciled: ({ bolt }) => reviewShownRemoval(room, ctx, bolt),
@@ -358,10 +364,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
   #onMerged(event: Extract<RoomEvent, { type: "merged" }>, ctx: GossipContext): void {
     const room = this.#room;
     ownDigest(room.state.exchanges, ctx.world);
-    if (event.rows.length > 0) {
-      this.#followRoster(ctx);
-      relayRows(room, event.rows, ctx);
-    }
+    if (event.rows.length > 0) this.#followRoster(ctx);
     if (event.profiles.some(({ message }) => message.origin === ctx.world.self)) sendBeaconSoon(room, ctx);
   }
 
@@ -370,7 +373,6 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
     if (room.state.phase !== "running") return;
     onBeaconDue(room, ctx);
     reportDisk(room, ctx);
-    onPushesDue(room, ctx);
     onCheckDue(room, ctx);
     onAuditDue(room, ctx);
     onExchangesDue(room, ctx);
@@ -386,7 +388,6 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
     return this.#soonest
       .consider(sender.dueAt, "beacon")
       .consider(sender.soonAt, "beacon of a change")
-      .consider(nextPush(this.#room), "copy of a row")
       .consider(state.checkAt, "look for stale peers")
       .consider(exchanges.auditAt, "audit")
       .consider(exchanges.nextAt, "exchange")

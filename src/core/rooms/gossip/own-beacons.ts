@@ -15,7 +15,7 @@ import type { Beacon } from "../../protocol/fleet.ts";
 import type { World } from "../context.ts";
 import { jittered, sendsBeacons } from "./peer.ts";
 import { gossipSpans, type GossipRoom, type GossipContext, type BeaconSender } from "./state.ts";
-import { announceProfile } from "./new-addresses.ts";
+import { announceAddresses } from "./new-addresses.ts";
 
 /** Starts or stops sending beacons, by the roster and the phase. */
 export function updateSender(room: GossipRoom, ctx: GossipContext): void {
@@ -96,7 +96,7 @@ function sendBeacon(room: GossipRoom, ctx: GossipContext): void {
   const beacon = nextBeacon(room, ctx.world);
   if (beacon === null) return;
   ctx.beacon(beacon, true, streamReceivers(room, ctx.world));
-  announceProfile(room, beacon, ctx);
+  announceAddresses(room, beacon, ctx);
 }
 
 function nextDue(ctx: GossipContext): ReturnType<typeof after> {
@@ -104,7 +104,7 @@ function nextDue(ctx: GossipContext): ReturnType<typeof after> {
 }
 
 /** The linked peers that get beacons on their stream, because they are not known to hear our multicast. */
-export function streamReceivers({ state }: GossipRoom, world: World): BoltId[] {
+function streamReceivers({ state }: GossipRoom, world: World): BoltId[] {
   const receivers: BoltId[] = [];
   for (const id of world.links) {
     const link = state.peers.get(id)?.link;

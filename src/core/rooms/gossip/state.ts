@@ -1,6 +1,6 @@
 /**
  * The state of the gossip room, as plain data: this bolt's own beacons, one record for each other bolt with a seat
- * (peer.ts), running exchanges, and rows being pushed. The size of the roster and the limits below bound it. Only
+ * (peer.ts), running exchanges, and hints of addresses. The size of the roster and the limits below bound it. Only
  * high-water marks and repointed addresses are written to disk and survive a restart.
  */
 import type { BoltId, RowId } from "../../kernel/id.ts";
@@ -11,6 +11,7 @@ import type { SavedState } from "../../protocol/durable.ts";
 import type { OfferPage, ReconcileRequest, FetchRequest, ReconcileReply } from "../../roster/exchange.ts";
 import type { SignedRow } from "../../roster/row.ts";
 import type { SignedBeacon } from "../../protocol/fleet.ts";
+import type { AddressHint } from "../../protocol/peer.ts";
 import type { BeaconSource } from "../../protocol/status.ts";
 import type { CallId, RoomContext } from "../context.ts";
 import type { ShownRemoval } from "../../roster/shown-removal.ts";
@@ -21,10 +22,6 @@ export const foreignFor: Micros = ofMs(300_000);
 /** Bounds of the state and of what runs at once. */
 export const gossipLimits = {
   foreign: 16,
-  pushes: 64,
-  /** The most rows of one merge that are relayed. More than that mean that this bolt is catching up. */
-  relayedRows: 4,
-  recentRows: 256,
   pastDigests: 16,
   exchanges: 3,
   /** Steps of one exchange; a roster at its bounds takes about two hundred. */
@@ -215,20 +212,6 @@ export interface Exchanges {
   past: string[];
 }
 
-/** A row being multicast, copy by copy. */
-export interface Push {
-  readonly row: SignedRow;
-  readonly isOwn: boolean;
-  copiesLeft: number;
-  at: Micros;
-}
-
-export interface Pushes {
-  queue: Push[];
-  /** Rows that recently came by multicast, and so need no relay. */
-  recent: RowId[];
-}
-
 /** A bolt that is not on the roster and shows its admission, page by page. */
 export interface Presenter {
   readonly since: Micros;
@@ -250,11 +233,11 @@ export interface GossipState {
   /** When the peers are next checked for staleness (freshness.ts). */
   checkAt: Micros | null;
   readonly exchanges: Exchanges;
-  readonly pushes: Pushes;
   /** Other spanners with our name, and when each was last heard. */
   foreign: { readonly tag: string; readonly from: string; readonly at: Micros }[];
-  /** Replace this map instead of changing it: the keyring detects changes by its identity. */
+  /** Replace these two maps instead of changing them: the keyring detects changes by their identity. */
   repointed: ReadonlyMap<BoltId, string>;
+  hints: ReadonlyMap<BoltId, AddressHint>;
   readonly presenters: Map<BoltId, Presenter>;
   /** When the rows of a presenter were last checked against the roster (serving.ts). */
   checkedAt: Micros | null;
@@ -334,9 +317,9 @@ export function emptyGossip(highWater: SavedState["highWater"], settings: Readon
       digest: "",
       past: [],
     },
-    pushes: { queue: [], recent: [] },
     foreign: [],
     repointed: savedAddresses(settings),
+    hints: new Map(),
     presenters: new Map(),
     checkedAt: null,
     isLeavePending: false,

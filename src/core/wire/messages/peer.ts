@@ -170,7 +170,7 @@ export const replies: Codec<PeerReply, wire.Reply["reply"]> = union("a reply", {
   testimonies: journal.testimonies,
 });
 
-const notifications: Codec<Exclude<PeerNotification, { type: "profile" }>, wire.Say["say"]> = union("a notification", {
+const notifications: Codec<Exclude<PeerNotification, { type: "hint" | "profile" }>, wire.Say["say"]> = union("a notification", {
   beacon: only("beacon", beacon),
   newest: only("beacon", beacon),
   row: only("row", part.row),
@@ -180,7 +180,7 @@ const notifications: Codec<Exclude<PeerNotification, { type: "profile" }>, wire.
 /** What a `hearing` says of the disk, and the grounds of a `row`, travel beside the oneof. */
 export const notification: Codec<Body<Frame, "notification">, wire.Say> = {
   pack: ({ message, heldMs }) => {
-    if (message.type === "profile") throw new Bug("profiles go on streams by exchange");
+    if (message.type === "hint" || message.type === "profile") throw new Bug(`a ${message.type} is only multicast`);
     const states = message.type === "hearing" ? message.disk : undefined;
     const say: wire.Say = {
       $typeName: wire.SaySchema.typeName,

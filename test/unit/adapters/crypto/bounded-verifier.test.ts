@@ -4,13 +4,14 @@ import { Malformed, VerificationDeferred } from "../../../../src/core/kernel/byt
 import { sha256 } from "../../../../src/core/kernel/digest.ts";
 import { ofMs } from "../../../../src/core/kernel/time.ts";
 import type { Verifier } from "../../../../src/core/wire/signatures.ts";
-import { datagramKeys, datagramOf } from "../../../../src/core/wire/datagram.ts";
+import { datagramKeys } from "../../../../src/core/wire/datagram.ts";
 import { decodeFrame, encodeFrame } from "../../../../src/core/wire/frames.ts";
 import { DatagramGate } from "../../../../src/core/wire/gate.ts";
 import { checkRow } from "../../../../src/core/wire/rows.ts";
 import { createBoundedVerifier } from "../../../../src/adapters/crypto/bounded-verifier.ts";
 import { buildEdge } from "../../../support/edge-signatures.ts";
 import { signatures as standIn, someRows } from "../../../support/durable-writes.ts";
+import { datagramOf } from "../../../support/datagrams.ts";
 
 const odd = buildEdge({ seed: 21, keyTorsion: 0, rTorsion: 1 });
 

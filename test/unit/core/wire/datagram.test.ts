@@ -10,13 +10,13 @@ import { noEnvoys, noFleet, type Beacon } from "../../../../src/core/protocol/fl
 import {
   checkBeacon,
   datagramKeys,
-  datagramOf,
   encodeBeacon,
   frameDatagram,
   signBeacon,
 } from "../../../../src/core/wire/datagram.ts";
 import { DatagramGate, type HighWater, type Verdict } from "../../../../src/core/wire/gate.ts";
 import { newSigner, signatures } from "../../../support/peer-ends.ts";
+import { datagramOf } from "../../../support/datagrams.ts";
 
 const genesis = toHex(sha256(Uint8Array.of(1))) as RowId;
 const other = toHex(sha256(Uint8Array.of(2))) as RowId;

@@ -7,17 +7,19 @@ import { noEnvoys, noFleet, type Beacon } from "../../../../src/core/protocol/fl
 import {
   datagramBytesMax,
   datagramKeys,
-  datagramOf,
   frameDatagram,
-  pushedRowBytesMax,
   signedBytesOf,
   signBeacon,
+  signHint,
 } from "../../../../src/core/wire/datagram.ts";
+import { hintedAddressesMax, type AddressHint } from "../../../../src/core/protocol/peer.ts";
+import { rowLimits } from "../../../../src/core/roster/row.ts";
 import { DatagramGate } from "../../../../src/core/wire/gate.ts";
 import type { Verifier } from "../../../../src/core/wire/signatures.ts";
 import { profilePart } from "../../../../src/core/wire/profile-parts.ts";
 import { signProfile, signRow } from "../../../../src/core/wire/rows.ts";
 import { keyOf, signerOf, toySignatures } from "../../../support/toy-signatures.ts";
+import { datagramOf } from "../../../support/datagrams.ts";
 
 const genesis = "1a".repeat(32) as RowId;
 const keys = datagramKeys(genesis, "prod");
@@ -131,7 +133,7 @@ test("WI-10 T15 a row that did not pass is not remembered: the genuine one comes
   expect(judge(genuine)).toBe("row");
 });
 
-test("WI-1 T23 what is over 1,200 bytes is neither made nor read, down to the byte", () => {
+test("WI-1 T23 what is over 1,200 bytes is not read, down to the byte", () => {
   const judge = judging();
   const patterns = (last: number): string[] => [...Array.from({ length: 7 }, () => "a".repeat(110)), "b".repeat(last)];
   let length = 1;
@@ -141,21 +143,7 @@ test("WI-1 T23 what is over 1,200 bytes is neither made nor read, down to the by
   expect({ fits: fits.length, over: over.length }).toEqual({ fits: datagramBytesMax, over: datagramBytesMax + 1 });
   expect(judge(fits)).toBe("row");
   expect(judge(over)).toBe("oversize");
-  expect(fits.length - 85).toBe(pushedRowBytesMax);
-  const row = { header: rowHead, body: { kind: "claim" as const, patterns: patterns(length + 1) } };
-  expect(datagramOf({ row: signRow(row, east, toySignatures) }, keys)).toBeUndefined();
 });
-
-const rowHead = {
-  genesis,
-  prev: genesis,
-  seen: genesis,
-  wallMs: 5,
-  incarnation: 1,
-  origin: east.id,
-  seq: 1,
-  rank: 1,
-};
 
 test("WI-1 T15 a kind nobody knows, and a beacon as a row or a row as a beacon, are dropped", () => {
   const sent = beaconOf(1);
@@ -167,7 +155,7 @@ test("WI-1 T15 a kind nobody knows, and a beacon as a row or a row as a beacon, 
   };
   expect(why(sent)).toBe("taken");
   expect(why(of(0, sent))).toBe("malformed");
-  expect(why(of(4, sent))).toBe("malformed");
+  expect(why(of(5, sent))).toBe("malformed");
   // The kind is under the MAC.
   expect(why(of(2, sent))).toBe("mac");
   expect(why(frameDatagram("row", signedBytesOf(signBeacon(beacon(1), east)), keys))).toBe("signature");
@@ -191,4 +179,23 @@ test("a profile passes with the last of its parts, in any order, and not with a 
   expect(send(1, 7)).toBe("incomplete");
   expect(send(2)).toBe("signature");
   expect(send(3)).toBe("malformed");
+});
+
+test("GS-122 T15 T16 a hint passes once, if it is fresh and its author has signed it for this spanner", () => {
+  const addresses = Array.from({ length: hintedAddressesMax }, () => "a".repeat(rowLimits.addressBytes));
+  const hint = { genesis, author: east.id, incarnation: 1, number: 5, addresses };
+  const marks = new Map([[east.id, { incarnation: 1, number: 5 }]]);
+  const gate = new DatagramGate();
+  const judge = (changed: Partial<AddressHint>, signer = east): unknown => {
+    const bytes = frameDatagram("hint", signHint({ ...hint, ...changed }, signer), keys);
+    const judged = gate.readDatagram(bytes, keys, marks, toySignatures, ofMs(0));
+    return judged.ok ? judged.message : judged.why;
+  };
+  const west = signerOf(keyOf("west"));
+  expect(judge({})).toEqual({ type: "hint", hint });
+  expect(judge({})).toBe("replayed");
+  expect(judge({ number: 4 })).toBe("replayed");
+  expect(judge({ number: 6 }, west)).toBe("signature");
+  expect(judge({ author: west.id }, west)).toBe("unknown-author");
+  expect(judge({ genesis: "2b".repeat(32) as RowId })).toBe("signature");
 });

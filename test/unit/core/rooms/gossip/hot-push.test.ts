@@ -1,84 +1,31 @@
-/** New rows on their way to the group and to streams, and the last row of a bolt that leaves. */
+/** New rows on their way to the other bolts, and the last row of a bolt that leaves. */
 import { expect, test } from "vitest";
-import { pushedRowBytesMax } from "../../../../../src/core/rooms/gossip/hot-push.ts";
-import { pushedRowBytesMax as fitsDatagram } from "../../../../../src/core/wire/datagram.ts";
 import type { HarnessBolt } from "../../../../support/harness-bolt.ts";
-import { reload, rostersOn, settled, start, writeRow } from "../../../../support/harness-gossip.ts";
+import { rostersOn, settled, start, writeRow } from "../../../../support/harness-gossip.ts";
 import { Harness } from "../../../../support/harness.ts";
-
-const copiesOf = (bolt: HarnessBolt): number[] =>
-  bolt.sent.filter(({ type, to }) => type === "row" && to === null).map(({ at }) => at / 1_000);
 
 const leave = (bolt: HarnessBolt): unknown => bolt.ask({ type: "leave", successor: null, dryRun: false });
 const keepsStreams = (bolt: HarnessBolt): boolean => bolt.machine.keyring().peers.length > 0;
 const standingOf = (viewer: HarnessBolt, of: HarnessBolt): unknown =>
   viewer.roster.view().byId.get(of.id)?.standing.status;
 
-test("an own row goes to the group three times, at 0, 50 and 150 ms", () => {
-  const { harness, first } = settled(2);
-  writeRow(first);
-  harness.run(1);
-  const at = harness.now / 1_000;
-  harness.run(2_000);
-  expect(copiesOf(first).map((time) => time - at)).toEqual([0, 50, 150]);
-});
-
-test("T23 what a datagram holds is what wire says, and a longer row goes by exchange", () => {
-  expect(pushedRowBytesMax).toBe(fitsDatagram);
-  const { harness, first } = settled(2);
-  const rows = first.roster.size();
-  reload(first, { patterns: Array.from({ length: 20 }, (_, at) => `${"long".repeat(15)}.${at}-*`) });
-  harness.run(1_500);
-  expect(first.roster.size()).toBe(rows + 1);
-  expect(copiesOf(first)).toEqual([]);
-  expect(rostersOn(harness)).toBe(1);
-});
-
-test("an own row is told over streams to those who do not hear the group, and only to them", () => {
-  const { harness, first, second: hears, last: deaf } = settled(3);
-  harness.carries = (_from, to, _say, way) => way === "stream" || to !== deaf;
-  harness.run(8_000);
+test("GS-25 GS-120 T26 an own row goes at once on every stream, and never to the group", () => {
+  const { harness, first, second, last } = settled(3);
   writeRow(first);
   harness.run(10);
-  expect(first.count("row", deaf)).toBe(1);
-  expect(first.count("row", hears)).toBe(0);
+  expect([first.count("row", second), first.count("row", last)]).toEqual([1, 1]);
   expect(rostersOn(harness)).toBe(1);
-});
-
-test("a row that came by stream is passed on to the group by one bolt, not by all", () => {
-  const { harness, last: far } = settled(12);
-  const near = [...harness.bolts.values()].filter((bolt) => bolt !== far);
-  harness.carries = (from, to, _say, way) => way === "stream" || (from !== far && to !== far);
-  for (const bolt of near.slice(2)) harness.setLink(far, bolt, false);
-  harness.run(6_000);
-  writeRow(far);
-  harness.run(290);
-  const pushers = near.filter((bolt) => copiesOf(bolt).length > 0);
-  expect(pushers.length).toBeGreaterThanOrEqual(1);
-  expect(pushers.length).toBeLessThanOrEqual(2);
-  expect(rostersOn(harness)).toBe(1);
-});
-
-test("a row that the group has heard is not passed on", () => {
-  const { harness, first } = settled(8);
-  writeRow(first);
   harness.run(3_000);
-  for (const bolt of harness.bolts.values()) expect(copiesOf(bolt)).toHaveLength(bolt === first ? 3 : 0);
+  const multicast = [...harness.bolts.values()].flatMap(({ sent }) => sent.filter(({ to }) => to === null));
+  expect(new Set(multicast.map(({ type }) => type))).toEqual(new Set(["beacon"]));
 });
 
-test("a bolt that catches up pushes nothing", () => {
-  const { harness, last } = settled(3);
-  for (let at = 0; at < 10; at++) harness.script.mint("b0", `token ${at}`);
-  last.receiveRows(harness.script.rows);
+test("GS-11 a bolt without a stream to the author gets the row from a third one", () => {
+  const { harness, first, last } = settled(3);
+  harness.setLink(first, last, false);
+  writeRow(first);
   harness.run(2_000);
-  expect(copiesOf(last)).toEqual([]);
-});
-
-test("T26 a kind that this version does not know is not passed on hot", () => {
-  const { harness, last } = settled(3);
-  last.receiveRows([harness.script.unknown("b0", 90)]);
-  harness.run(2_000);
-  expect(copiesOf(last)).toEqual([]);
+  expect(rostersOn(harness)).toBe(1);
 });
 
 test("a row of another spanner is not taken", () => {
@@ -143,14 +90,4 @@ test("GS-21 T55 a peer put back to before the leaver came is shown its admission
   harness.run(100);
   expect(standingOf(east, west)).toBe("left");
   expect(keepsStreams(west)).toBe(false);
-});
-
-test("GS-25 GS-120 T26 a PIN never goes to the group, and everyone gets it at once on a stream", () => {
-  const { harness, first } = settled(3);
-  const pin = { type: "pin", hostname: "payroll-1.example.com", to: "b1", dryRun: false } as const;
-  expect(first.execute(pin)).toMatchObject({ type: "pinned" });
-  harness.run(3_000);
-  expect(first.sent.filter(({ type, to }) => type === "row" && to !== null)).toHaveLength(2);
-  expect([...harness.bolts.values()].flatMap(copiesOf)).toEqual([]);
-  expect(rostersOn(harness)).toBe(1);
 });
