@@ -91,7 +91,8 @@ test("a bolt and a machine are added by the lines that the page shows once", asy
   await ann.sees("REQUEST_INVALID");
   await ann.form.getByLabel("Valid for").fill("1h");
   await ann.confirm("Waiting for the machine");
-  const [install = "", token = ""] = (await shownOnce()).split(" --token ");
+  const token = await shownOnce();
+  const [install = "no line"] = /curl .* --token-prompt/u.exec((await ann.form.textContent()) ?? "") ?? [];
   expect(await server("east").client().get("/bootstrap")).toContain(install);
   await agent.enrollHere(token, waitTimeoutMs);
   agent.start(["run"], programs.vigo);

@@ -6,5 +6,5 @@ import { tempFolder } from "../support/temp-folder.ts";
 test("an agent below --root is not sent to the agent of the machine itself", async () => {
   const root = tempFolder();
   const { err } = await runProgram("vigo", ["run", "--once", "--root", root]);
-  expect(err).toContain(`Next: vigo enroll --token TEXT (vigo with --root ${root})`);
+  expect(err).toContain(`Next: vigo enroll (vigo with --root ${root})`);
 });

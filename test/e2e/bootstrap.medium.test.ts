@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { waitTimeoutMs } from "../support/timeouts.ts";
 import { cli, type Ended } from "../support/run-program.ts";
+import { openTerminal } from "../support/shell.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
 import { sharedFleet, TrialFleet } from "../support/trial-fleet.ts";
@@ -69,6 +70,29 @@ test("AM-11 the script installs the agent, enrolls the machine, and again change
   expect(agent.status()).toEqual(before);
   expect(readFileSync(join(inPath, "vigo"), "utf8")).toBe("another program");
   expect(await run("--token-file deleted.txt")).toMatchObject({ code: 0 });
+});
+
+test("AM-11 the printed lines ask for the token, so that it is no argument of any program", async () => {
+  const { folder, agent, prefix } = await machine("asked");
+  const made = await cli(server("east"), ["envoys", "token", "create", "*.east.example.com", "--count", "2"]);
+  const [line = "false"] = /curl .*/u.exec(made.err) ?? [];
+  const [enroll = "false"] = /vigo enroll[^&]*/u.exec(made.err) ?? [];
+  const install = `${line} --root '${agent.root}' --hostname ${agent.hostname}`;
+  writeFileSync(join(folder, "line.sh"), install);
+  expect(await sh("setsid -w sh line.sh", folder)).toMatchObject(saying(2, "needs a terminal"));
+  const terminal = openTerminal("sh", process.env, folder);
+  await terminal.press("sh line.sh\n", "Enrollment token: ");
+  await terminal.press("\n", "no token was given");
+  expect(existsSync(prefix)).toBe(false);
+  await terminal.press("sh line.sh\n", "Enrollment token: ");
+  await terminal.press(made.out, `${agent.hostname} is enrolled at`);
+  const again = `${prefix}/bin/${enroll} --root '${tempFolder()}' --hostname other.east.example.com`;
+  await terminal.press(`${again}\n`, "Enrollment token: ");
+  await terminal.press(made.out, "other.east.example.com is enrolled at");
+  const uses = await cli(server("east"), ["envoys", "token", "uses", "-", "-o", "name"], made.out);
+  expect(uses.out).toBe("asked.east.example.com\nother.east.example.com\n");
+  for (const command of ["renew", "revoke"])
+    expect(await cli(server("east"), ["envoys", "token", command, "--yes", "-"], made.out)).toMatchObject({ code: 0 });
 });
 
 test("AM-11 the copy of an enrolled machine gets another name only with a new key", async () => {

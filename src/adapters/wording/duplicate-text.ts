@@ -9,7 +9,7 @@ export type DuplicateJson = {
   readonly seenMs: number;
 };
 
-export const newKeyCommand = "vigo enroll --new-key --hostname NAME --token TEXT";
+export const newKeyCommand = "vigo enroll --new-key --hostname NAME";
 
 export const duplicateAdvice: string = `on the cloned machine, stop vigo, then run ${newKeyCommand}`;
 

@@ -194,7 +194,12 @@ export function signBeacon(beacon: Beacon, signer: Signer): SignedBeacon {
 export function checkBeacon(signed: SignedBytes, genesis: RowId, verifier: Verifier): SignedBeacon | Malformed {
   const beacon = decodeBeacon(signed.payload, genesis);
   if (beacon instanceof Malformed) return beacon;
-  const holds = isSignedBy(beacon.author, signedPart(beaconPrefix, genesis, signed.payload), signed.signature, verifier);
+  const holds = isSignedBy(
+    beacon.author,
+    signedPart(beaconPrefix, genesis, signed.payload),
+    signed.signature,
+    verifier,
+  );
   if (!holds) return new Malformed("beacon signature does not hold");
   return asVerified(beacon, beacon.author, signed.payload, signed.signature);
 }

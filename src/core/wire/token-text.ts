@@ -20,6 +20,8 @@ export interface EnvoyToken {
 
 const kind: TextKind = { prefix: "vigot1-", domain: "vigo.token.1", noun: "token", charactersMax: 16_384 };
 const payloadBytes = 4_096;
+/** The most that is read of a file or of stdin with a token. */
+export const tokenBytesMax = 65_536;
 
 /** Whether this is meant to be a token's text, and not its id. */
 export function isTokenText(text: string): boolean {

@@ -95,7 +95,7 @@ export class ContactRecorder {
    */
   #onPlaced(given: string): void {
     if (given === this.#state.loadPlace()?.receipt.message.hostname) return;
-    const next = `run \`vigo rename ${given} --token TEXT\`. If that is another machine, run ${newKeyCommand}`;
+    const next = `run \`vigo rename ${given}\`. If that is another machine, run ${newKeyCommand}`;
     this.#save(codedLine("HOSTNAME_ON_RECORD", `Its key is on record as ${given}. Next: ${next}`));
   }
 

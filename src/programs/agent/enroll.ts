@@ -19,8 +19,7 @@ import { nameToAsk } from "../../core/agent/contact.ts";
 import { isEphemeral, isEphemeralPattern } from "../../core/pattern/ephemeral.ts";
 import { fromMail } from "../../adapters/input/mail.ts";
 
-export const tokenBytesMax = 65_536;
-export const newKeyAdvice = "to become another machine, run vigo enroll --new-key --token TEXT";
+export const newKeyAdvice = "to become another machine, run vigo enroll --new-key";
 
 export interface EnrollOptions extends Pick<AgentOptions, "openConnections"> {
   readonly state: StateDir;

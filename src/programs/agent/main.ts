@@ -9,7 +9,8 @@ import { connectMs } from "../../core/agent/delays.ts";
 import { createLoggers, type Log, type LogLevel } from "../../adapters/os/log.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import type { Connections, ConnectionOptions } from "./running-agent.ts";
-import { enroll, tokenBytesMax, type AskOptions } from "./enroll.ts";
+import { enroll, type AskOptions } from "./enroll.ts";
+import { tokenBytesMax } from "../../core/wire/token-text.ts";
 import {
   addCommonFlags,
   badUsage,
@@ -63,8 +64,8 @@ const program = createProgram();
 
 // For 0.6.0, whose bootstrap script says `enrol`, also to an installed package.
 addCommonFlags(program.command("enroll").alias("enrol"))
-  .description("Enroll this machine with a token.")
-  .option("--token <text>", "as vigocli envoys token create printed it")
+  .description("Enroll this machine with a token, which it asks for at a terminal.")
+  .option("--token <text>", "the token itself, which all users of this machine can then see")
   .option("--token-file <file>", "a file with the token, - for stdin; nobody on the machine sees it then")
   .option("--server <address>", "HOST:1530 of any bolt, instead of the addresses in the token")
   .option("--hostname <name>", "the name to enroll, instead of what hostname -f prints; not with a token for {id}")
@@ -79,7 +80,7 @@ addCommonFlags(program.command("enroll").alias("enrol"))
 addCommonFlags(program.command("rename"))
   .description("Give this machine another hostname, and that name's policy. It keeps its key and its runs.")
   .argument("[hostname]", "the new name, instead of what hostname -f prints")
-  .option("--token <text>", "for the new name, as vigocli envoys token create printed it")
+  .option("--token <text>", "the token for the new name, which all users of this machine can then see")
   .option("--token-file <file>", "a file with the token, - for stdin")
   .option("--server <address>", "HOST:1530 of the bolt that serves it, instead of the known addresses")
   .option("--timeout <duration>", "how long to try", "60s")
@@ -177,8 +178,8 @@ async function enrollHere(options: EnrollFlags): Promise<ExitCode> {
   if (isReenrollment && (options.hostname !== undefined || options.newKey === true)) {
     const message = "With --again the machine keeps its key and hostname.";
     const name = quoted(options.hostname ?? "NAME");
-    const rest = `--token TEXT${folderFlagsText(options)}`;
-    const next = `vigo rename ${name} ${rest}; on a cloned machine: vigo enroll --new-key --hostname ${name} ${rest}`;
+    const rest = folderFlagsText(options);
+    const next = `vigo rename ${name}${rest}; on a cloned machine: vigo enroll --new-key --hostname ${name}${rest}`;
     throw new Refused({ code: "BAD_USAGE", message, value: options.hostname ?? "--new-key", next });
   }
   if (options.check === true && (isReenrollment || options.newKey === true))
@@ -300,10 +301,23 @@ async function loadConnections(): Promise<(options: ConnectionOptions) => Connec
     });
 }
 
+/** The terminal shows nothing of the answer, because the interface has no output. */
+async function askToken(): Promise<string> {
+  const { createInterface } = await import("node:readline");
+  const input = createInterface({ input: process.stdin, terminal: true });
+  process.stderr.write("Enrollment token: ");
+  const answer = await new Promise<string>((resolve) => input.once("line", resolve).once("close", () => resolve("")));
+  input.close();
+  process.stderr.write("\n");
+  if (answer === "") throw badUsage("No token was given; vigocli envoys token create makes one.", "");
+  return answer;
+}
+
 async function readToken({ token, tokenFile }: EnrollFlags): Promise<string> {
   if (token !== undefined && tokenFile === undefined) return token;
+  if (token === undefined && tokenFile === undefined && process.stdin.isTTY) return askToken();
   if (tokenFile === undefined || token !== undefined)
-    throw badUsage("This needs --token or --token-file; vigocli envoys token create makes one.", "");
+    throw badUsage("This needs one of --token-file and --token; vigocli envoys token create makes a token.", "");
   if (tokenFile === "-") return boundedInput(process.stdin, tokenBytesMax);
   const next =
     "check the path, or run `vigocli envoys token create HOSTNAME --out FILE` on a server and copy the file here";

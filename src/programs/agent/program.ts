@@ -23,7 +23,7 @@ export function createProgram(): Command {
     .addHelpText(
       "after",
       `
-Begin:      vigo enroll --token TEXT     with a token from vigocli envoys token create
+Begin:      vigo enroll                  asks for a token from vigocli envoys token create
             vigo run                     until a signal ends it; a service unit does that
 Exit codes: 0 done, 1 failed, 2 bad usage or input, 4 refused, 5 no answer in time, 6 conflict (nothing changed),
             8 the second run of apply --twice changed something`,

@@ -206,7 +206,7 @@ export function placeIn(state: StateDir): SavedEnrollment {
   const place = state.loadPlace();
   if (place !== null) return place;
   const message = `This machine is not enrolled: no enrollment was found in ${state.folder}.`;
-  throw new Refused({ code: "NOT_ENROLLED", message, value: state.folder, next: "vigo enroll --token TEXT" });
+  throw new Refused({ code: "NOT_ENROLLED", message, value: state.folder, next: "vigo enroll" });
 }
 
 function logRun(log: Log, { trigger, counts, outcomes, error, tookMs, policyVersion }: AppliedRun): void {

@@ -67,8 +67,8 @@ const unwritable: ReadonlySet<RefusalCode> = new Set(["STORAGE_READONLY", "STORA
 const waysBack: Readonly<Record<string, string>> = {
   key:
     "restore the file from a backup. Without one, run `vigocli envoys replace HOSTNAME`, " +
-    "then on this machine run vigo enroll --new-key --token TEXT",
-  place: "run `vigo enroll --token TEXT`, which keeps the key, or restore the file from a backup",
+    "then on this machine run vigo enroll --new-key",
+  place: "run `vigo enroll`, which keeps the key, or restore the file from a backup",
 };
 
 /** Files that the agent can do without. */

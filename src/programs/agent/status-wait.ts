@@ -41,14 +41,11 @@ function whyNotEnrolled(folders: Folders): Refusal | null {
   if (state.hasTokenFile()) return waitsForAgent(state, "This machine has not enrolled from its token file");
   const place = state.loadPlace();
   if (place === null)
-    return pending(
-      "This machine is not enrolled.",
-      `write a token to ${state.tokenFile}, or run vigo enroll --token TEXT`,
-    );
+    return pending("This machine is not enrolled.", `write a token to ${state.tokenFile}, or run vigo enroll`);
   if (isCopy(folders, place)) return copyNotice(state);
   if (state.isLeaving()) return pending("This machine has left the fleet.", "systemctl restart vigo");
   if (!place.isRemoved) return null;
-  const next = "stop the agent, and run vigo enroll --new-key --token TEXT";
+  const next = "stop the agent, and run vigo enroll --new-key";
   return { code: "ENVOY_REMOVED", message: "This machine was removed from the fleet.", next };
 }
 

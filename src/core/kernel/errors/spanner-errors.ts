@@ -187,7 +187,7 @@ export const envoyErrors = {
   LAST_BOLT: ["denied", "No other active bolt is reachable to take the envoys.", "vigocli spanner status"],
   NOT_DEAD: ["denied", "The bolt does not count as dead yet.", "drain it without --dead, or wait"],
   NOT_DRAINING: ["conflict", "The bolt is not being drained.", "vigocli spanner status"],
-  NOT_ENROLLED: ["misused", "This machine is not enrolled.", "vigo enroll --token TEXT"],
+  NOT_ENROLLED: ["misused", "This machine is not enrolled.", "vigo enroll"],
   NOT_EPHEMERAL: ["conflict", "Only an ephemeral machine can leave by itself.", "vigocli envoys remove HOST"],
   NOT_FENCED: [
     "conflict",
@@ -228,7 +228,7 @@ export const envoyErrors = {
     "The machine's last run has failed, or it refuses its policy.",
     "correct the policy or the machine",
   ],
-  STATEMENT_INVALID: ["invalid", "The agent's proof of enrollment is not valid.", "vigo enroll --again --token TEXT"],
+  STATEMENT_INVALID: ["invalid", "The agent's proof of enrollment is not valid.", "vigo enroll --again"],
   TAKEOVER_SELF: ["misused", "A running bolt cannot declare itself dead.", "drain it without --dead"],
   TARGET_DRAINING: ["denied", "The target is being drained.", "vigocli spanner bolt activate BOLT"],
   TARGET_FENCED: ["denied", "The target counts as dead, and takes no envoys.", "vigocli spanner bolt return BOLT"],

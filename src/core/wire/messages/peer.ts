@@ -170,12 +170,15 @@ export const replies: Codec<PeerReply, wire.Reply["reply"]> = union("a reply", {
   testimonies: journal.testimonies,
 });
 
-const notifications: Codec<Exclude<PeerNotification, { type: "hint" | "profile" }>, wire.Say["say"]> = union("a notification", {
-  beacon: only("beacon", beacon),
-  newest: only("beacon", beacon),
-  row: only("row", part.row),
-  hearing: only("multicast", flag),
-});
+const notifications: Codec<Exclude<PeerNotification, { type: "hint" | "profile" }>, wire.Say["say"]> = union(
+  "a notification",
+  {
+    beacon: only("beacon", beacon),
+    newest: only("beacon", beacon),
+    row: only("row", part.row),
+    hearing: only("multicast", flag),
+  },
+);
 
 /** What a `hearing` says of the disk, and the grounds of a `row`, travel beside the oneof. */
 export const notification: Codec<Body<Frame, "notification">, wire.Say> = {

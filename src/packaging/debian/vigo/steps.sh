@@ -43,7 +43,7 @@ postinst() {
   rm -f "$upgrading"
   remove_bootstrapped
   if [ -z "$(own_units)" ] && [ ! -e /var/lib/vigo/enroll.conf ] && [ ! -e /var/lib/vigo/place ]; then
-    echo "vigo: this machine is not enrolled. Next: vigo enroll --token TEXT && systemctl start vigo"
+    echo "vigo: this machine is not enrolled. Next: vigo enroll && systemctl start vigo"
   fi
 }
 

@@ -46,7 +46,7 @@ const words: { readonly [Kind in TakeOutKind]: Words } = {
     asks: (envoy) => `Let another key enroll as ${envoy}? The current key will no longer receive a policy.`,
     would: (hostname) => `let the next key in as ${hostname}`,
     done: (hostname) => `The next key that enrolls as ${hostname} will be accepted. The old key is removed.`,
-    next: "Next, run `vigo enroll --token TEXT` on the machine. You can reuse its original token if still valid.",
+    next: "Next, run `vigo enroll` on the machine. You can reuse its original token if still valid.",
   },
 };
 

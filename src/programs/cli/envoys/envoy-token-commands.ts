@@ -23,7 +23,7 @@ import type { VerbInput } from "../../admin-api/verbs.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
 import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
-import { decodeToken, isTokenText } from "../../../core/wire/token-text.ts";
+import { decodeToken, isTokenText, tokenBytesMax } from "../../../core/wire/token-text.ts";
 import { endColumn } from "../../../adapters/terminal/moments.ts";
 import {
   attachList,
@@ -45,6 +45,7 @@ import { globOfToken, isEphemeralPattern, withoutTag } from "../../../core/patte
 import { bannedText, noteUnenforced } from "./envoy-ban.ts";
 import { usualGroupCount } from "../../../core/protocol/ephemeral.ts";
 import { fromMail } from "../../../adapters/input/mail.ts";
+import { boundedInput } from "../../../adapters/os/user-text.ts";
 
 export interface Outputs {
   readonly "envoys token create": Mutation<"token-create", "voucher" | "doors" | "token" | "isTotal" | "lines">;
@@ -119,13 +120,14 @@ function addRenew(group: Command, host: CliHost): void {
     .description(
       "Make a new token for the same hostnames, count and lifetime, also after founding or a join has ended the old one. The old one stays as it is.",
     )
-    .argument("<token>", "its id or the beginning of it; or its text")
+    .argument("<token>", "its id or the beginning of it; or its text, or - to read that from stdin")
     .option("--count <n>", "how many machines it lets in, in place of the old count")
     .option("--ttl <duration>", "how long it may be used, in place of the old lifetime")
     .option("--out <file>", "write it to a new file (0600) instead of stdout");
-  withExample(renew, "vigocli envoys token renew 4f2a --out new.txt", 'vigocli envoys token renew "$(cat token.txt)"');
-  attachMutation<RenewOptions>(renew, host, (session, options, [argument = ""]) => {
+  withExample(renew, "vigocli envoys token renew 4f2a --out new.txt", "vigocli envoys token renew - < token.txt");
+  attachMutation<RenewOptions>(renew, host, async (session, options, [given = ""]) => {
     const { ttl = null, dryRun } = options;
+    const argument = await idOrText(session, given);
     const signed = isTokenText(argument) ? tokenIn(argument) : null;
     const token = signed === null ? argument : enrollmentTokenId(signed);
     const count = options.count === undefined ? null : countIn(options.count, "renew");
@@ -205,9 +207,10 @@ function addUses(group: Command, host: CliHost): void {
   const uses = group
     .command("uses")
     .description("The envoys that came by a token, also a revoked or expired one; exit 3 when a bolt is missing.")
-    .argument("<token>", "its id or eight or more digits that begin it; or its text");
+    .argument("<token>", "its id or eight or more digits that begin it; or its text, or - to read that from stdin");
   withExample(uses, "vigocli envoys token uses 4f2a61c0de");
-  attachList(uses, host, async (session, _options, [argument = ""]) => {
+  attachList(uses, host, async (session, _options, [given = ""]) => {
+    const argument = await idOrText(session, given);
     const token = isTokenText(argument) ? enrollmentTokenId(tokenIn(argument)) : argument.toLowerCase();
     const rows = [] as Use[];
     const missing = new Set<string>();
@@ -236,13 +239,14 @@ function addRevoke(group: Command, host: CliHost): void {
   const revoke = group
     .command("revoke")
     .description("Withdraw a token: nobody can enroll with it any more. Enrolled machines stay.")
-    .argument("<token>", "its id or the beginning of it; or its text")
+    .argument("<token>", "its id or the beginning of it; or its text, or - to read that from stdin")
     .option("--machines", "of a token with {id}: shut out all its machines for good too, also forgotten ones");
-  withExample(revoke, "vigocli envoys token revoke 4f2a", 'vigocli envoys token revoke "$(cat token.txt)"');
+  withExample(revoke, "vigocli envoys token revoke 4f2a", "vigocli envoys token revoke --yes - < token.txt");
   attachMutation<MutationOptions & { readonly machines?: true }>(
     revoke,
     host,
-    async (session, { dryRun, machines }, [argument = ""]) => {
+    async (session, { dryRun, machines }, [given = ""]) => {
+      const argument = await idOrText(session, given);
       const signed = isTokenText(argument) ? tokenIn(argument) : null;
       if (signed !== null) await requireThisSpanner(session, signed);
       const terms = signed === null ? null : termsOf(signed);
@@ -284,6 +288,11 @@ async function patternToBan(session: Session, asked: VerbInput<"token-revoke">):
   if (isEphemeralPattern(pattern)) return pattern;
   const next = `revoke it without that option, then remove the machines that \`vigocli envoys token uses ${shortId(id)}\` lists`;
   throw badUsage("--machines is for tokens with {id}; nothing was changed.", pattern, next);
+}
+
+/** A token's text comes best on stdin, because all users of a machine can read a program's arguments. */
+async function idOrText({ host }: Session, argument: string): Promise<string> {
+  return argument === "-" ? (await boundedInput(host.input, tokenBytesMax)).trim() : argument;
 }
 
 function tokenIn(text: string): SignedEnrollmentToken {
@@ -366,9 +375,12 @@ async function handOut(
   );
   noteShortName(session, doors[0]?.addresses);
   const { authorsOption } = await import("../authors/live.ts");
-  // Both lines end in --token so far.
-  const rest = `${keptIn === null ? " TEXT" : `-file ${quoted(basename(keptIn))}`}${await authorsOption(session)}`;
-  const what = keptIn === null ? ", with the token in place of TEXT" : "";
-  session.note(`Next, on the machine${what}: vigo enroll --token${rest} && systemctl start vigo`);
-  if (install !== undefined) session.note(`Or, to install vigo there too: ${install}${rest}`);
+  const authors = await authorsOption(session);
+  const file = keptIn === null ? null : `-file ${quoted(basename(keptIn))}`;
+  session.note(
+    `Next, on the machine: vigo enroll${file === null ? "" : ` --token${file}`}${authors} && systemctl start vigo`,
+  );
+  // For 0.6.0, whose script cannot ask for the token. The line ends in --token so far.
+  const source = file ?? (answer.canPrompt === true ? "-prompt" : " TEXT");
+  if (install !== undefined) session.note(`Or, to install vigo there too: ${install}${source}${authors}`);
 }

@@ -72,7 +72,8 @@ export const addMachine: OrderDefinition<"token-create"> = {
 };
 
 function TokenUse({ token, isForGroup }: { token: string; isForGroup: boolean }): JSX.Element {
-  const install = `${session.value.value?.install ?? ""} ${quoted(token)}`;
+  // The line ends in --token so far. The token is never its argument, which all users of the machine could read.
+  const install = session.value.value?.install ?? "";
   return isForGroup ? (
     <>
       <ShownOnce text={`token: ${token}`}>
@@ -80,17 +81,21 @@ function TokenUse({ token, isForGroup }: { token: string; isForGroup: boolean })
       </ShownOnce>
       <details>
         <summary>If vigo is not in the image</summary>
-        <Cli>{install}</Cli>
+        <Cli>{install.replace(/ --token$/u, "")}</Cli>
       </details>
     </>
   ) : (
     <>
-      <ShownOnce text={install}>
+      <p>
         <b>On the new machine,</b> run as root:
+      </p>
+      <Cli>{`${install}-prompt`}</Cli>
+      <ShownOnce text={token} kind="text">
+        When it asks, paste this token:
       </ShownOnce>
       <details>
         <summary>If vigo is installed there already</summary>
-        <Cli>{`vigo enroll${optionText("token", token)}`}</Cli>
+        <Cli>vigo enroll</Cli>
       </details>
     </>
   );

@@ -188,7 +188,7 @@ test("T25 an exchange of which no row is taken asks no further, and rests", () =
 
 test("a row whose ancestors are missing makes the bolt ask for them", () => {
   const { harness, first, last } = settled(3, rarely);
-  harness.carries = (_, to) => to !== last;
+  harness.carries = (_, to, say) => to !== last || say.type !== "row";
   for (let at = 0; at < 2; at++) {
     writeRow(first);
     harness.run(10);

@@ -53,14 +53,17 @@ test("GS-122 T16 a hint that is older than the author's last beacon is ignored",
   expect(dialled(first, last)).toEqual(known);
 });
 
-test("GS-122 a hint ends when the profile of its incarnation has come", () => {
+test("GS-122 a hint ends when a profile of its incarnation or a later one has come", () => {
   const { harness, first, last } = settled(2);
   const known = dialled(first, last);
+  last.config = { ...last.config, addresses: { grpc: ["new:1530"], api: [] } };
   last.restart();
   harness.run(10);
   first.receive(hintOf(last, 0, "new:1530"));
   expect(dialled(first, last)).toEqual(["new:1530", ...known]);
+  last.config = { ...last.config, addresses: { grpc: ["newer:1530"], api: [] } };
+  last.restart();
   harness.link();
   harness.run(3_000);
-  expect(dialled(first, last)).toEqual(known);
+  expect(dialled(first, last)).toEqual(["newer:1530"]);
 });
