@@ -188,13 +188,13 @@ test("T25 an exchange of which no row is taken asks no further, and rests", () =
 
 test("a row whose ancestors are missing makes the bolt ask for them", () => {
   const { harness, first, last } = settled(3, rarely);
-  harness.carries = (_, to, say) => to !== last || say.type !== "row";
+  harness.carries = (_, to) => to !== last;
   for (let at = 0; at < 2; at++) {
     writeRow(first);
     harness.run(10);
   }
   const row = required(first.rows().at(-1), "a row was written");
-  last.receive({ type: "row", row });
+  last.receive({ type: "row", row }, first.id);
   expect(last.roster.waitingCount()).toBe(1);
   harness.run(600);
   expect(last.roster.waitingCount()).toBe(0);

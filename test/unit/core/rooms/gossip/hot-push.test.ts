@@ -31,7 +31,6 @@ test("GS-11 a bolt without a stream to the author gets the row from a third one"
 test("a row of another spanner is not taken", () => {
   const { harness, first, last } = settled(2);
   const row = new Harness("x").script.mint("x", "one");
-  last.receive({ type: "row", row });
   last.receive({ type: "row", row }, first.id);
   harness.run(10);
   expect(last.roster.waitingCount()).toBe(0);
@@ -42,7 +41,6 @@ test("T13 what a removed bolt goes on pushing makes no log grow", () => {
   const { harness, first, last } = settled(3);
   first.receiveRows([harness.script.remove("b0", "b2")]);
   const say = { type: "row", row: harness.script.mint("b2", "beyond") } as const;
-  first.receive(say);
   first.receive(say, last.id);
   harness.run(10);
   expect(first.roster.get(say.row.message.id)).toBeUndefined();
