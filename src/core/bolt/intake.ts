@@ -58,6 +58,7 @@ export class Intake {
     const waiting = {
       type: "rows",
       operation: incoming.operation,
+      from: incoming.from,
       resetsRoster: false,
       rows: ready,
       profiles,
@@ -94,7 +95,7 @@ export class Intake {
   }
 
   /** Merges rows and profiles that have reached the disk. */
-  stored(rows: readonly SignedRow[], profiles: readonly SignedProfile[]): void {
+  stored(rows: readonly SignedRow[], profiles: readonly SignedProfile[], from: BoltId | null = null): void {
     const { roster } = this.#world;
     // Rows may wait for these without being on disk: the rate limit has held them back, or a standby has passed this
     // bolt's own rows on before it heard `stored`. They have to be stored before they are merged.
@@ -103,7 +104,7 @@ export class Intake {
     const news = profiles.filter((profile) => roster.mergeProfile(profile));
     this.#noteRefused(refused);
     invariant(merged.length <= rows.length, "a row was merged that is not on disk");
-    if (merged.length + news.length > 0) this.#outbox.event({ type: "merged", rows: merged, profiles: news });
+    if (merged.length + news.length > 0) this.#outbox.event({ type: "merged", rows: merged, profiles: news, from });
     const followers = waiting.filter(({ message }) => roster.get(message.id) === undefined);
     if (followers.length > 0) this.#outbox.addRows({ rows: followers, profiles: [], operation: null, from: null });
   }

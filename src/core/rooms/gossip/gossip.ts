@@ -33,7 +33,7 @@ import {
 } from "./links.ts";
 import { onCheckDue, onQueryReply, beaconInReply, resumeQuery } from "./freshness.ts";
 import { onFarewell, onLinkWhileLeaving, onRowShown, startFarewell } from "./farewell.ts";
-import { onRowMessage, pushOwn } from "./hot-push.ts";
+import { onRowMessage, pushOwn, relayRows } from "./hot-push.ts";
 import { onRemovalShown, reviewShownRemoval, savedRemoval } from "./own-removal.ts";
 import type { ShownRemoval } from "../../roster/shown-removal.ts";
 import { onHint, onProfileMessage } from "./new-addresses.ts";
@@ -365,6 +365,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
     const room = this.#room;
     ownDigest(room.state.exchanges, ctx.world);
     if (event.rows.length > 0) this.#followRoster(ctx);
+    if (event.from !== null) relayRows(event.rows, event.from, ctx);
     if (event.profiles.some(({ message }) => message.origin === ctx.world.self)) sendBeaconSoon(room, ctx);
   }
 

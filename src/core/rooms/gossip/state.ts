@@ -22,6 +22,8 @@ export const foreignFor: Micros = ofMs(300_000);
 /** Bounds of the state and of what runs at once. */
 export const gossipLimits = {
   foreign: 16,
+  /** The most rows of one merge that are relayed. More than that mean that this bolt is catching up. */
+  relayedRows: 4,
   pastDigests: 16,
   exchanges: 3,
   /** Steps of one exchange; a roster at its bounds takes about two hundred. */

@@ -20,6 +20,20 @@ test("GS-25 GS-120 T26 an own row goes at once on every stream, and never to the
   expect(new Set(multicast.map(({ type }) => type))).toEqual(new Set(["beacon"]));
 });
 
+test("GS-12 a row that a bolt had to fetch is passed on once, and those of a bolt that catches up are not", () => {
+  const { harness, first, second, last } = settled(4);
+  const pushes = (): number[] =>
+    [...harness.bolts.values()].map(({ sent }) => sent.filter(({ type }) => type === "row").length);
+  second.receiveRows([harness.script.mint("b0", "missed")]);
+  harness.run(10);
+  expect(pushes()).toEqual([0, 2, 0, 0]);
+  for (let at = 0; at < 10; at++) harness.script.mint("b0", `token ${at}`);
+  last.receiveRows(harness.script.rows);
+  harness.run(10);
+  expect(last.roster.size()).toBe(first.roster.size() + 11);
+  expect(pushes()).toEqual([0, 2, 0, 0]);
+});
+
 test("GS-11 a bolt without a stream to the author gets the row from a third one", () => {
   const { harness, first, last } = settled(3);
   harness.setLink(first, last, false);
