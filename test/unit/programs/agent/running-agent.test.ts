@@ -13,6 +13,7 @@ import { createLoggers } from "../../../../src/adapters/os/log.ts";
 import { encodeAgentReply } from "../../../../src/core/wire/agent-frames.ts";
 import { signFallback } from "../../../../src/core/wire/statements.ts";
 import { createEd25519 } from "../../../../src/adapters/crypto/ed25519.ts";
+import { required } from "../../../../src/core/kernel/assert.ts";
 import { a, applyIn } from "../../../support/apply-catalog.ts";
 import { counts } from "../../../support/agent-harness.ts";
 import { enrolledState, owner } from "../../../support/enrolled-state.ts";
@@ -117,7 +118,7 @@ test("SC-11 a run hides the secrets that an earlier release has left in its cata
   const path = join(state.folder, "former-secrets");
   expect(statSync(path).mode & 0o777).toBe(0o600);
   // A copy of the disk that becomes another machine keeps them no more than it keeps the catalog.
-  state.replaceIdentity(state.openKey(createEd25519()), state.loadPlace());
+  state.replaceIdentity(state.openKey(createEd25519()), required(state.loadPlace(), "it is enrolled"));
   expect(existsSync(path)).toBe(false);
 });
 

@@ -113,7 +113,7 @@ test("SC-11 of former secrets the latest are kept, and one that comes back count
   const remember = (...secrets: string[]): void => rememberSecrets(folder, [a("command", { secrets })]);
   const long = Array.from({ length: 70 }, (_, at) => `${at}`.padEnd(4_096, "x"));
   for (const secret of long) remember(secret);
-  remember(long[10], "abc");
+  remember(...long.slice(10, 11), "abc");
   remember();
   expect(formerSecretsIn(folder)).toEqual([long[10], ...long.slice(11).toReversed(), ...long.slice(6, 10).toReversed()]);
 });
