@@ -22,7 +22,7 @@ import { catalogFingerprint, type Catalog } from "../../src/core/policy/live.ts"
 import { resourceId, type FileSource, type Resource } from "../../src/core/policy/resource.ts";
 import { sampleFacts, type Facts } from "../../src/core/policy/facts.ts";
 import { HarmLog, type Flake, type HarmKind, type Harms, type Suffered } from "./harms.ts";
-import { mayFailToRender, renderedFor } from "./rendering.ts";
+import { mayFailToRender, printsUnknown, renderedFor } from "./rendering.ts";
 import {
   selectResources,
   type Exists,
@@ -35,6 +35,7 @@ import { sortResources } from "../../src/core/policy/order.ts";
 import { assertionOf } from "../../src/core/policy/assertion.ts";
 import { isAbsent } from "../../src/core/policy/merge.ts";
 import { pathOf } from "../../src/core/policy/subject.ts";
+import { isStrictMark, withoutMark } from "../../src/core/policy/strict-mark.ts";
 
 /** The parts of a resource that a simulated machine uses. */
 interface SimResource {
@@ -43,6 +44,8 @@ interface SimResource {
   readonly wanted: string;
   readonly resource: Resource;
   readonly source: FileSource | undefined;
+  /** Whether its catalog has the mark. */
+  readonly isStrict: boolean;
 }
 
 /** What a machine has once this resource is applied: all its fields, by name. */
@@ -50,8 +53,14 @@ export const stateOf = memoized((resource: Resource): string =>
   JSON.stringify(Object.entries(resource).toSorted(([a], [b]) => (a < b ? -1 : 1))),
 );
 
-function simResourceOf(resource: Resource): SimResource {
-  return { id: resourceId(resource), wanted: stateOf(resource), resource, source: sourcesIn([resource])[0] };
+function simResourcesOf(catalog: readonly Resource[], isStrict = catalog.some(isStrictMark)): SimResource[] {
+  return withoutMark(catalog).map((resource) => ({
+    id: resourceId(resource),
+    wanted: stateOf(resource),
+    resource,
+    source: sourcesIn([resource])[0],
+    isStrict,
+  }));
 }
 
 /** A simulated machine has no disk. It has the paths that its catalog makes without asking for one, and their folders. */
@@ -73,7 +82,7 @@ export class Catalogs {
   resources({ fingerprint, bytes }: Catalog, hostname: string, facts: Facts): readonly SimResource[] | null {
     if (!this.#read.has(fingerprint)) {
       const decoded = decodeCatalog(bytes);
-      this.#read.set(fingerprint, decoded instanceof Malformed ? null : decoded.map(simResourceOf));
+      this.#read.set(fingerprint, decoded instanceof Malformed ? null : simResourcesOf(decoded));
       if (!(decoded instanceof Malformed) && hasConditions(decoded)) this.#conditional.set(fingerprint, new Map());
     }
     const all = this.#read.get(fingerprint) ?? null;
@@ -89,7 +98,7 @@ export class Catalogs {
       byOutcome.set(
         outcome,
         sorted.ok && !hasConditions(sorted.resources) && sorted.resources.every((one) => assertionOf(one) === undefined)
-          ? sorted.resources.map(simResourceOf)
+          ? simResourcesOf(sorted.resources, all[0]?.isStrict)
           : null,
       );
     }
@@ -126,7 +135,7 @@ export class SimMachine {
   readonly #broken = new Map<string, (() => void) | undefined>();
   /** The flakes that its last run has drawn. */
   #flakes: readonly Flake[] = noFlakes;
-  /** The resources whose template failed when it was last rendered; made at the first one. */
+  /** The resources whose template failed, or that lacked a fact, in its last run; made at the first one. */
   #unrendered: Set<string> | undefined;
   /** The catalog that the machine matches, with the result of applying it again; null when resources may differ. */
   #settled: { readonly fingerprint: string; readonly result: ApplyResult } | null = null;
@@ -304,9 +313,13 @@ export class SimMachine {
     flake?.onFailure();
     if (flake !== undefined) return outcomeOf.flaked;
     const differs = this.stateOf(id) !== wanted;
-    if (differs && mayFailToRender(resource) && renderedFor(resource, this.#host.hostname, this.facts) === null) {
+    const lacksFact = one.isStrict && printsUnknown(resource, this.#host.hostname, this.facts);
+    if (
+      lacksFact ||
+      (differs && mayFailToRender(resource) && renderedFor(resource, this.#host.hostname, this.facts) === null)
+    ) {
       (this.#unrendered ??= new Set()).add(id);
-      return outcomeOf.unrendered;
+      return lacksFact ? outcomeOf.lacksFact : outcomeOf.unrendered;
     }
     const kept = differs && !irreversibleKinds.has(resource.kind) ? this.#kept : undefined;
     if (kept?.before.has(wanted) === false && !kept.states.has(id)) kept.states.set(id, this.#applied.get(id));
@@ -378,6 +391,7 @@ const outcomeOf = {
   broken: { result: "failed", detail: "no space left on device" },
   flaked: { result: "failed", detail: "connection timed out" },
   harmed: { result: "failed", detail: "does not work as this version has it" },
+  lacksFact: { result: "failed", detail: "FACT_UNKNOWN: This needs a fact that is unknown on this machine." },
   unrendered: { result: "failed", detail: "TEMPLATE_FAILED: The file stays, as its template fails on this machine." },
   withdrawn: { result: "failed", detail: "POLICY_WITHDRAWN: This version was rolled back during the run." },
   rolledBack: { result: "skipped", detail: "this version was rolled back" },

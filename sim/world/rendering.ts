@@ -1,8 +1,9 @@
 /** A resource as one machine has it: with the machine's own variables filled in, and its template rendered. */
 import { renderingOf, Template, TemplateFault } from "../../src/adapters/template/template.ts";
-import { sampleFacts, type Facts } from "../../src/core/policy/facts.ts";
+import { sampleFacts, unknownFact, type Facts } from "../../src/core/policy/facts.ts";
 import { envoyValues, fillAll, fillText, unescapeBraces } from "../../src/core/policy/fill.ts";
 import type { Resource } from "../../src/core/policy/resource.ts";
+import { taggedFact, unknownFactIn, withUnknownTagged } from "../../src/core/policy/unknown-facts.ts";
 
 /** Null when its template fails on this machine. */
 export function renderedFor(resource: Resource, hostname: string, facts: Facts = sampleFacts): Resource | null {
@@ -21,6 +22,16 @@ export function renderedFor(resource: Resource, hostname: string, facts: Facts =
 /** Whether it is a template that reads variables of the machine. A publish has rendered all others already. */
 export function mayFailToRender(resource: Resource): boolean {
   return resource.kind === "file" && resource.values?.some((value) => value.includes("{{")) === true;
+}
+
+/** Whether it would print a fact that the machine does not tell, for which a strict catalog fails it. */
+export function printsUnknown(resource: Resource, hostname: string, facts: Facts): boolean {
+  if (!Object.values(facts).includes(unknownFact)) return false;
+  const values = new Map<string, string>(Object.entries(envoyValues(hostname, facts)));
+  const one = withUnknownTagged(resource, (name) => values.get(name));
+  const made = renderedFor(one, hostname, facts);
+  const inContent = made?.kind === "file" ? taggedFact(made.content) : undefined;
+  return (inContent ?? unknownFactIn(one, (name) => values.get(name))) !== undefined;
 }
 
 /** Every simulated machine is a Linux on x64. */

@@ -1,6 +1,6 @@
 /**
  * The policies that releases shipped and showed in their manuals give the same bytes today as in the last release, which
- * was held to the one before it in the same way.
+ * was held to the one before it in the same way. They differ only by the mark of strict crates, which that release passes on.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -10,12 +10,28 @@ import { expect, test } from "vitest";
 import { readStacksFolder } from "../../src/adapters/compiler/folder.ts";
 import { sha256Hex } from "../../src/core/kernel/digest.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
-import { decodePolicy, policyLevel } from "../../src/core/policy/codec.ts";
+import { decodeCatalog, decodePolicy, encodePolicy, policyLevel } from "../../src/core/policy/codec.ts";
 import { LivePolicy } from "../../src/core/policy/live.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { checkoutOf, git, lastRelease } from "./releases.ts";
+import { readOrThrow } from "../../src/core/kernel/bytes.ts";
+import { policyFault } from "../../src/core/policy/validity.ts";
+import { apply } from "../../src/programs/agent/apply.ts";
+import { envoyValues } from "../../src/core/policy/fill.ts";
+import { sampleFacts } from "../../src/core/policy/facts.ts";
+import { refreshesInMemory } from "../support/apply-catalog.ts";
+import { served } from "../support/stacks-texts.ts";
 
-const today = { readStacksFolder, policyLevel, LivePolicy };
+const today = {
+  readStacksFolder,
+  policyLevel,
+  LivePolicy,
+  decodePolicy,
+  encodePolicy,
+  decodeCatalog,
+  policyFault,
+  apply,
+};
 
 const built = join(checkoutOf(lastRelease()), ".build/src");
 const load = (path: string): object => createRequire(import.meta.url)(join(built, path)) as object;
@@ -23,6 +39,8 @@ const released = {
   ...load("adapters/compiler/folder.js"),
   ...load("core/policy/codec.js"),
   ...load("core/policy/live.js"),
+  ...load("core/policy/validity.js"),
+  ...load("programs/agent/apply.js"),
 } as typeof today;
 
 /** 0.2.0 is the last release whose crates are all of edition 1. */
@@ -41,10 +59,38 @@ const adminKey = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAEBAQEBAQEBAQEBAQEBAQEBAQ
 function readBy(build: typeof today, folder: string): object {
   const read = build.readStacksFolder(folder);
   if (!read.ok) return read;
-  const live = new build.LivePolicy(read.policy, 1, "");
-  const catalogs = hostnames.map((hostname) => [live.fingerprintFor(hostname), live.levelFor(hostname)]);
-  return { digest: sha256Hex(read.bytes), level: build.policyLevel(read.policy), catalogs };
+  expect(servedBy(released, read.bytes), folder).toEqual(servedBy(today, read.bytes));
+  const crates = read.policy.crates.map(({ isStrict: _, ...crate }) => crate);
+  return servedBy(build, build.encodePolicy({ ...read.policy, crates }));
 }
+
+function servedBy(build: typeof today, bytes: Uint8Array): object {
+  const policy = readOrThrow(build.decodePolicy(bytes));
+  expect([build.policyFault(policy), sha256Hex(build.encodePolicy(policy))]).toEqual([null, sha256Hex(bytes)]);
+  const live = new build.LivePolicy(policy, 1, "");
+  const catalogs = hostnames.map((hostname) => [live.fingerprintFor(hostname), live.levelFor(hostname)]);
+  return { digest: sha256Hex(bytes), level: build.policyLevel(policy), catalogs };
+}
+
+test("SK-110 the last release makes the same catalogs of strict crates, and its agent ignores their mark", async () => {
+  const live = served({
+    "envoys.vgo": '- {match: "web*", crates: [a, b], variables: {names: [y, z]}}\n- {match: "*", crates: [b, a]}',
+    "configcrates/a.vgo": 'resources: [{command: a, run: "true", unless: no-probe disk}]',
+    "configcrates/b.vgo":
+      'variables: {names: [x]}\nresources: [{file: "/{{ item }}", content: "{{ envoy.address }}", each: "{{ names }}"}]',
+  });
+  expect(live.policy.crates.map(({ isStrict }) => isStrict)).toEqual([true, true]);
+  expect(servedBy(released, live.bytes())).toEqual(servedBy(today, live.bytes()));
+  const { bytes = new Uint8Array() } = live.catalogFor("web1" as Hostname) ?? {};
+  const values = envoyValues("web1", { ...sampleFacts, address: "unknown" });
+  const countsBy = async (build: typeof today): Promise<object> => {
+    const alone = { stateFolder: null, dryRun: false, shutdown: null, cancel: null, defer: () => undefined };
+    const options = { ...alone, root: tempFolder(), values, refreshes: refreshesInMemory() };
+    return (await build.apply(readOrThrow(build.decodeCatalog(bytes)), options)).counts;
+  };
+  expect(await countsBy(released)).toEqual({ ok: 1, changed: 3, failed: 0, skipped: 0 });
+  expect(await countsBy(today)).toEqual({ ok: 0, changed: 0, failed: 3, skipped: 0 });
+});
 
 test.each(commits)("SK-2 the policies of %s keep their bytes, levels and catalogs", (commit) => {
   const checkout = sourcesOf(commit);

@@ -8,6 +8,7 @@ import type { Resource } from "../../src/core/policy/resource.ts";
 import { policyFault } from "../../src/core/policy/validity.ts";
 import { readStacks, type StacksReadResult } from "../../src/adapters/compiler/stacks.ts";
 import { problemText, warningText } from "../../src/adapters/yaml/problem.ts";
+import { withoutMark } from "../../src/core/policy/strict-mark.ts";
 
 /** By path. Unless envoys.vgo is among them, every machine gets the crate `app`. */
 export type Texts = Readonly<Record<string, string>>;
@@ -42,5 +43,7 @@ export function served(texts: Texts): LivePolicy {
 }
 
 export function sentTo(live: LivePolicy, hostname: string): readonly Resource[] {
-  return readOrThrow(decodeCatalog(required(live.catalogFor(hostname as Hostname), "no line matches").bytes));
+  return withoutMark(
+    readOrThrow(decodeCatalog(required(live.catalogFor(hostname as Hostname), "no line matches").bytes)),
+  );
 }

@@ -17,6 +17,7 @@ import type { Facts } from "../../../src/core/policy/facts.ts";
 import { envoyValues } from "../../../src/core/policy/fill.ts";
 import { sampleConditions } from "../../scenario/sample-conditions.ts";
 import { fewOf } from "../../world/names.ts";
+import { strictMark, withoutMark } from "../../../src/core/policy/strict-mark.ts";
 
 const made = new WeakMap<PolicyLine, readonly Resource[]>();
 const patternOf = memoizedByText(100_000, (text) => parsePattern(text));
@@ -29,6 +30,12 @@ export function isMatch(pattern: string, name: string): boolean {
 
 /** The resources that a machine is sent; null when no line matches. Without conditions they are in the order of a run. */
 export function resourcesFor(policy: Policy, hostname: string): readonly Resource[] | null {
+  const sent = catalogFor(policy, hostname);
+  return sent && withoutMark(sent);
+}
+
+/** The same with the mark of strict crates, which is no resource to a user. */
+function catalogFor(policy: Policy, hostname: string): readonly Resource[] | null {
   const line = policy.lines.find(({ match }) => isMatch(match, hostname));
   if (line === undefined) return null;
   const resources = made.get(line) ?? decided(declaredBy(policy, line));
@@ -87,7 +94,7 @@ const fingerprintOf = memoized((resources: readonly Resource[]) => catalogOf(res
 
 /** Null without a policy, and when no line matches. */
 export function fingerprintFor(policy: Policy | null, hostname: string): string | null {
-  const resources = policy && resourcesFor(policy, hostname);
+  const resources = policy && catalogFor(policy, hostname);
   return resources && fingerprintOf(resources);
 }
 
@@ -95,7 +102,7 @@ export function fingerprintFor(policy: Policy | null, hostname: string): string 
 export function isCatalogOf(catalog: Pick<Catalog, "bytes"> | null, wanted: readonly Resource[] | null): boolean {
   if (catalog === null || wanted === null) return catalog === wanted;
   const given = decodeCatalog(catalog.bytes);
-  return !(given instanceof Malformed) && given.map(stateOf).join() === wanted.map(stateOf).join();
+  return !(given instanceof Malformed) && withoutMark(given).map(stateOf).join() === wanted.map(stateOf).join();
 }
 
 /** How a catalog differs from the resources that it should have. */
@@ -105,7 +112,7 @@ export function catalogGap(catalog: Pick<Catalog, "bytes"> | null, wanted: reado
   if (given instanceof Malformed) return "it cannot be read";
   const idsOnlyIn = (some: readonly Resource[], others: readonly Resource[]): string[] =>
     some.filter((one) => !others.some((other) => stateOf(other) === stateOf(one))).map(resourceId);
-  const extra = idsOnlyIn(given, wanted);
+  const extra = idsOnlyIn(withoutMark(given), wanted);
   const lacked = idsOnlyIn(wanted, given);
   const gaps = [
     ...lacked.map((id) => `${extra.includes(id) ? "has another" : "lacks the"} ${id}`),
@@ -122,6 +129,7 @@ function declaredBy({ crates }: Policy, line: PolicyLine): readonly Resource[] {
       values.find(([known]) => known === name)?.[1] ?? whole;
     const fill = (_key: string, value: unknown): unknown =>
       typeof value === "string" ? value.replaceAll(/\{\{\{\{|\{\{\s*([\w.]+)\s*\}\}/gu, valueOf) : value;
+    if (crate.isStrict === true) all.push(strictMark);
     for (const declared of selectedBy(crate, line)) {
       // Only texts are replaced, so the shape stays that of a resource.
       all.push(JSON.parse(JSON.stringify(declared), fill) as Resource);

@@ -9,6 +9,7 @@
 import type { Conditional } from "../../core/policy/conditions/selection.ts";
 import { editionEntry } from "../../core/policy/edition.ts";
 import { canMeet } from "./condition-overlap.ts";
+import { mayBeUnknown, unknownFact } from "../../core/policy/facts.ts";
 
 /** The most cases of one resource, or of one `each`. */
 export const casesMax = 64;
@@ -52,6 +53,11 @@ export class FactCases {
     const addsSomething = (earlier: string): boolean => canMeet(allOf([test]), allOf([`not ${earlier}`]));
     this.#holding = [...this.#holding.filter(addsSomething), test];
     return true;
+  }
+
+  /** Whether one of these names is a fact that is unknown in the present case, so that a `default` takes its place. */
+  lacksOneOf(names: readonly string[]): boolean {
+    return names.some((name) => mayBeUnknown(name) && this.holds(`${name} == "${unknownFact}"`));
   }
 
   /** Does the work for each case, within the present one or for all machines. False if the cases are too many. */

@@ -73,6 +73,7 @@ import { logicWarnings } from "./review/logic.ts";
 import { unreadNames } from "./review/names.ts";
 import { fillText } from "../../core/policy/fill.ts";
 import { printedTestWarnings } from "./review/printed-tests.ts";
+import { withStrictMarked } from "./strict.ts";
 
 /** A policy as it is published. */
 export interface StacksRead {
@@ -183,7 +184,7 @@ export function readStacks(
   ];
   // Many lines and crates may share one value.
   const warnings = new Map([...read.warnings, ...review.warnings, ...remarks].map((one) => [JSON.stringify(one), one]));
-  const crates = withValuesMarked(withFactsMarked(written, lines), lines);
+  const crates = withStrictMarked(withValuesMarked(withFactsMarked(written, lines), lines), lines, stacksFiles);
   const { planned } = read;
   const policy = planned === undefined ? { lines, crates, sources } : { lines, crates, sources, plan: planned.plan };
   const planFile = planned === undefined ? {} : { planFile: planned.file };

@@ -30,6 +30,7 @@ import { standIn } from "./logic-stand-ins.ts";
 import { isScalar } from "../template/template-values.ts";
 import { originOfSecret } from "../../core/policy/crate-notes.ts";
 import { required } from "../../core/kernel/assert.ts";
+import { mayBeUnknown } from "../../core/policy/facts.ts";
 
 /**
  * Gives the place of a value as `FILE:LINE:COLUMN`. It is called only for a problem, since it parses the file again.
@@ -431,11 +432,13 @@ export class Scope {
       if (found.fault === null && isSimple(referred)) return textValue(whole, place);
       throw new ValueFault(found.fault?.() ?? this.#unknown(name));
     }
-    if (isOfMachine(name))
-      throw new ValueFault({ message: "A value that comes from the machine cannot have a default.", value: whole });
+    if (isOfMachine(name) && (this.edition === 1 || !mayBeUnknown(name)))
+      throw new ValueFault({
+        message: "A fact takes a default only in `edition: 2`, if it can be unknown.",
+        value: whole,
+      });
     if (isItemName(name) && item === undefined && found.type === "missing") throw new ValueFault(this.#unknown(name));
-    const isReplaced = this.edition === 2 && fallback !== omit && found.type !== "missing" && found.size === 0;
-    if (found.type !== "missing" && !this.#isEmpty(found) && !isReplaced) return found;
+    if (found.type !== "missing" && !this.#takesDefault(found, fallback)) return found;
     if (fallback === omit) return undefined;
     if (fallback === "[]") return { type: "list", items: [], size: 0, place };
     if (fallback === "{}") return { type: "map", entries: new Map(), size: 0, place };
@@ -446,8 +449,11 @@ export class Scope {
     throw new ValueFault(other.fault?.() ?? { message: noDefaultText, value: whole });
   }
 
-  #isEmpty(value: Value): boolean {
-    return value.type === "text" && fillText(value.text, (name) => this.#ownerOf(name)?.variables.get(name)) === "";
+  /** Whether the value is empty, or has a fact that is unknown in the present case. */
+  #takesDefault(value: Value, fallback: string): boolean {
+    if (value.type !== "text") return this.edition === 2 && fallback !== omit && value.size === 0;
+    const text = fillText(value.text, (name) => this.#ownerOf(name)?.variables.get(name));
+    return text === "" || (this.edition === 2 && this.cases.lacksOneOf(namesIn(text)));
   }
 
   #find(name: string, item: Value | undefined): Value | Missing {

@@ -36,6 +36,8 @@ import {
 import { compare, isTrue, operatorsBy, printable } from "./template-values.ts";
 import { secondFilters } from "./template-filters.ts";
 import { adaptExpression, compareSides, standInsOf, truthIn } from "./template-tests.ts";
+import { tagged, taggedFact, untagged } from "../../core/policy/unknown-facts.ts";
+import { fillAll } from "../../core/policy/fill.ts";
 
 export const templateLimits = {
   /** The size of a template, and of its output. */
@@ -85,7 +87,10 @@ function createLiquid(rendering: Rendering): Liquid {
   });
   for (const name of Object.keys(engine.tags)) if (!tags.includes(name)) delete engine.tags[name];
   const register = (name: string, filter: Handler): void =>
-    engine.registerFilter(name, rendering === "first" ? filter : withStandIns(name, exactFilter(name, filter)));
+    engine.registerFilter(
+      name,
+      keepingTag(name, rendering === "first" ? filter : withStandIns(name, exactFilter(name, filter))),
+    );
   for (const [name, filter] of Object.entries(engine.filters)) {
     delete engine.filters[name];
     if (!filters.includes(name) || typeof filter !== "function") continue;
@@ -122,9 +127,21 @@ function createLiquid(rendering: Rendering): Liquid {
       charge(result, this.context);
       return result;
     };
-    engine.registerFilter(name, withStandIns(name, charged));
+    engine.registerFilter(name, keepingTag(name, withStandIns(name, charged)));
   }
   return engine;
+}
+
+/** What a filter makes of an unknown fact is unknown too, unless the filter tests it. `default` replaces it. */
+function keepingTag(name: string, filter: Handler): Handler {
+  return function (value: unknown, ...args: unknown[]) {
+    const fact = taggedFact(value);
+    if (fact === undefined) return filter.call(this, value, ...args) as unknown;
+    if (name === "default") return args[0];
+    const result: unknown = filter.call(this, untagged(value), ...args);
+    if (name === "ternary") return result;
+    return fillAll(typeof result === "number" ? String(result) : result, (text) => tagged(text, fact));
+  };
 }
 
 function withStandIns(name: string, filter: Handler): Handler {

@@ -22,6 +22,7 @@ import { compareText } from "../../core/kernel/collections.ts";
 import { typedValue } from "../../core/policy/variable-value.ts";
 import { compute, isNumber, numberFilters, numberOrder, sumOf, wholeNumber } from "./template-numbers.ts";
 import { compare, isScalar, isTrue, operatorsBy, VariableContext, type Comparison } from "./template-values.ts";
+import { untagged } from "../../core/policy/unknown-facts.ts";
 
 /**
  * The value of `.size` on a map without that key, or on a number. In a condition and before `default` it acts as a
@@ -67,7 +68,7 @@ export const exactOperators: Operators = operatorsBy(compareExactly);
 function withoutQuotes(value: unknown): unknown {
   if (value === missingSize) return null;
   if (Array.isArray(value)) return value.map(withoutQuotes);
-  return typeof value === "string" ? typedValue(value) : value;
+  return typeof value === "string" ? typedValue(untagged(value)) : value;
 }
 
 /**

@@ -8,6 +8,7 @@ import { hasOrder, hasTwoOrders } from "../../core/policy/conditions/ordering.ts
 import { isOfVersions, truthOfTest, typeOfFact } from "../../core/policy/conditions/truth.ts";
 import { compareExactly, requireSize, type Apply } from "./template-exact.ts";
 import { isScalar, isTrue, type Comparison } from "./template-values.ts";
+import { untagged } from "../../core/policy/unknown-facts.ts";
 
 /** A publish renders fields before any fact is known, and without showing secrets. This answers for their stand-ins. */
 export interface StandIns {
@@ -34,8 +35,8 @@ export function truthIn(value: unknown, ctx: Context): boolean {
 
 export function compareSides(operator: Comparison | "contains", left: Side, right: Side, ctx: Context): boolean {
   if (operator === "!=") return !compareSides("==", left, right, ctx);
-  const { value: a } = left;
-  const { value: b } = right;
+  const a = untagged(left.value);
+  const b = untagged(right.value);
   if (operator === "contains" && !isScalar(a)) {
     const members: readonly unknown[] = Array.isArray(a) ? a : Object.keys(a ?? {});
     return members.some((value) => compareSides("==", right, { value }, ctx));

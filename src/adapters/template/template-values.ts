@@ -4,13 +4,14 @@
  */
 import { Context, defaultOperators, toValue, toValueSync, type Operators } from "liquidjs";
 import { isTrueText } from "../../core/policy/variable-value.ts";
+import { untagged } from "../../core/policy/unknown-facts.ts";
 
 export type Comparison = "==" | "!=" | "<" | "<=" | ">" | ">=";
 
 /** False for false, no, off, 0 and empty values. Liquid itself would count such texts as true. */
 export function isTrue(given: unknown): boolean {
   const value: unknown = toValue(given);
-  if (isScalar(value)) return isTrueText(String(value));
+  if (isScalar(value)) return isTrueText(untagged(String(value)));
   return Object.keys(value ?? {}).length > 0;
 }
 
@@ -23,7 +24,7 @@ export function printable(given: unknown): unknown {
 
 /** Quotes make no difference: `80` equals `"80"`, and what looks like numbers is ordered as numbers are. */
 export function compare(operator: Comparison, left: unknown, right: unknown, ctx: Context): boolean {
-  const pair = [left, right];
+  const pair = [left, right].map(untagged);
   const isOrder = operator !== "==" && operator !== "!=";
   const areNumbers = pair.every(isNumeric) && (isOrder || pair.every((one) => typeof one === "number"));
   const [a, b] = areNumbers ? pair.map(Number) : pair.every(isScalar) ? pair.map(String) : pair;
@@ -42,7 +43,8 @@ export function operatorsBy(comparison: typeof compare): Operators {
     contains: (whole: unknown, part: unknown, ctx: Context) => {
       if (Array.isArray(whole)) return whole.some((item) => comparison("==", item, part, ctx));
       if (!isScalar(part)) return false;
-      return isScalar(whole) ? String(whole).includes(String(part)) : Object.hasOwn(whole ?? {}, String(part));
+      const text = untagged(String(part));
+      return isScalar(whole) ? untagged(String(whole)).includes(text) : Object.hasOwn(whole ?? {}, text);
     },
     not: (value: unknown) => !isTrue(value),
     and: (left: unknown, right: unknown) => isTrue(left) && isTrue(right),
@@ -67,6 +69,10 @@ export class VariableContext extends Context {
     if (name === undefined || others.length === 0) return super._get(path);
     const isHidden = !isVariable(first) && Object.hasOwn(this.getAll(), first);
     return super._get(isHidden ? path : [name, ...path.slice(others.length + 1)]);
+  }
+
+  override readProperty(...[owner, key]: Parameters<Context["readProperty"]>): unknown {
+    return super.readProperty(untagged(owner), untagged(key));
   }
 }
 

@@ -17,6 +17,7 @@ import { hiddenText } from "./secrets.ts";
 import { shownValue } from "./variable-value.ts";
 import { declarationId } from "./conditions/selection.ts";
 import { isMadeName } from "./crate-notes.ts";
+import { rulesFor } from "./strict-rules.ts";
 
 export interface ChangeGroup {
   readonly machines: number;
@@ -186,9 +187,11 @@ function newValues({ old, from, to }: Move, next: Side, { isSecret }: Secrecy): 
 }
 
 /** By id, what a line gives, in the order of a run. */
-function resourcesOf({ policy }: Side, line: PolicyLine | undefined): ReadonlyMap<string, string> {
+function resourcesOf({ policy, crates }: Side, line: PolicyLine | undefined): ReadonlyMap<string, string> {
   const sorted = line === undefined ? null : lineResources(policy, line);
-  return new Map(sorted?.ok === true ? sorted.resources.map((one) => [declarationId(one), JSON.stringify(one)]) : []);
+  const isStrict = line?.crates.some((name) => crates.get(name)?.isStrict === true) === true;
+  const resources = sorted?.ok === true ? sorted.resources : [];
+  return new Map(resources.map((one) => [declarationId(one), JSON.stringify([one, isStrict ? rulesFor(one) : []])]));
 }
 
 function resourceChanges(had: ReadonlyMap<string, string>, gets: ReadonlyMap<string, string>): string[] {

@@ -15,6 +15,7 @@ import { secrecyOf, shownName, type Secrecy } from "./secrecy.ts";
 import { hiddenText } from "./secrets.ts";
 import { isNotationName, notationName, shownValue } from "./variable-value.ts";
 import { isMadeName, noteText } from "./crate-notes.ts";
+import { rulesIn } from "./strict-rules.ts";
 
 /** A text is empty if the part does not exist on that side. For a file it is the digest, a space and the size. */
 export interface ChangedText extends PolicyChange {
@@ -76,7 +77,9 @@ export function* rawTexts(
           return text() + variables.map((one) => (isNotationName(one[0]) ? "" : shown(one, all))).join("");
         })
         .join("");
-    return { ...change, before: textOf(was), after: textOf(is) };
+    const [had = [], has = []] =
+      change.what === "changed" ? [was, is].map((parts) => parts.flatMap(({ rules }) => rules?.() ?? [])) : [];
+    return { ...change, before: textOf(was) + rulesText(had, has), after: textOf(is) + rulesText(has, had) };
   });
 }
 
@@ -131,6 +134,12 @@ function privateFiles(policies: readonly Policy[]): ReadonlySet<string | undefin
 interface Part {
   readonly text: () => string;
   readonly variables?: Variables;
+  readonly rules?: () => readonly string[];
+}
+
+/** The strict rules that bind one side of a changed resource alone. Those of both sides are no news. */
+export function rulesText(own: readonly string[], others: readonly string[]): string {
+  return [...new Set(own)].map((rule) => (others.includes(rule) ? "" : `(${rule})\n`)).join("");
 }
 
 /** The `wanted` parts of a policy, keyed by the `of` and `name` of a change. A resource may be declared several times. */
@@ -149,7 +158,7 @@ function* partsOf(policy: Policy | null, wanted: ReadonlySet<string>): Sliced<Re
     add(`crate ${name}`, { text: () => listed.map((one) => `${one.name}\n`).join(""), variables });
     for (const { name: listedAs, audience, resource: one } of listed) {
       const text = (): string => (audience === "" ? "" : field("for", audience)) + resourceText(one) + boundText(one);
-      add(`resource ${name}: ${listedAs}`, { text });
+      add(`resource ${name}: ${listedAs}`, { text, rules: () => rulesIn(policy, crate, one) });
       if (one.kind === "file" && one.template !== undefined)
         add(`rendering ${name}: ${resourceId(one)}`, { text: () => renderingText(one) });
     }

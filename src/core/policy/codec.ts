@@ -29,6 +29,7 @@ import { kinds, type Resource } from "./resource.ts";
 import { signedLevel, signingCodec, signingLimits, type Signing } from "./signing.ts";
 import { secretsLevel } from "./secrets.ts";
 import type { Kind } from "./kinds/kind.ts";
+import { withMarkAsField, withMarkAsResource } from "./strict-mark.ts";
 
 const { textBytes } = resourceLimits;
 const text = textOf(textBytes);
@@ -40,8 +41,8 @@ const variables = listOf(variable, policyLimits.variables);
 // The limit for a field added after the first release is that of a whole catalog, since it may be a long list of texts.
 const resource = growingCodec<Resource>(kinds.map(layoutOf), policyLimits.catalogBytes);
 const resources = listOf(resource, resourceLimits.resources);
-const plainCrate = record<Omit<Crate, "expansion">>({ name: text, variables, resources });
-const expandedCrate = record<Required<Crate>>({
+const plainCrate = record<Omit<Crate, "expansion" | "isStrict">>({ name: text, variables, resources });
+const expandedCrate = record<Required<Omit<Crate, "isStrict">>>({
   name: text,
   variables,
   resources: expandedResources(resource),
@@ -49,17 +50,18 @@ const expandedCrate = record<Required<Crate>>({
 });
 /** An expanded crate begins with an empty text, which is the name of no crate. */
 const crate: Codec<Crate> = {
-  write: (to, value) => {
+  write: (to, given) => {
+    const value = withMarkAsResource(given);
     const { expansion } = value;
     if (expansion === undefined) plainCrate.write(to, value);
     else expandedCrate.write(to.text(""), { ...value, expansion });
   },
   read: (from) => {
     const name = text.read(from);
-    if (name !== "") return { name, variables: variables.read(from), resources: resources.read(from) };
+    if (name !== "") return withMarkAsField({ name, variables: variables.read(from), resources: resources.read(from) });
     const read = expandedCrate.read(from);
     requireFitting(read.expansion, read.resources.length);
-    return read;
+    return withMarkAsField(read);
   },
 };
 const line = record<PolicyLine>({ match: text, crates: listOf(text, policyLimits.crates), variables });

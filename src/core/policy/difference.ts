@@ -10,6 +10,7 @@ import type { Crate, Policy, PolicyLine } from "./policy.ts";
 import { lazyMaskOf, shownName } from "./secrecy.ts";
 import { resourceId, type FileSource } from "./resource.ts";
 import { filesOf } from "./file-source.ts";
+import { carriersInSlices, rulesIn } from "./strict-rules.ts";
 
 export interface PolicyChange {
   readonly what: "added" | "removed" | "changed";
@@ -43,7 +44,7 @@ export const allChangesInSlices: (before: Policy | null, after: Policy) => Slice
     return [
       ...renderings.filter(({ what }) => what === "changed"),
       ...(yield* lineChanges(before?.lines ?? [], after.lines)),
-      ...(yield* crateChanges(before?.crates ?? [], after.crates)),
+      ...(yield* crateChanges(before ?? { lines: [], crates: [], sources: [] }, after)),
       ...(yield* changesOf("file", filesByPath(before), filesByPath(after), ({ digest }) => digest)),
     ];
   });
@@ -82,16 +83,19 @@ function* lineChanges(before: readonly PolicyLine[], after: readonly PolicyLine[
   return [...changes, { what: "changed", of: "line", name: "order" }];
 }
 
-function* crateChanges(before: readonly Crate[], after: readonly Crate[]): Sliced<PolicyChange[]> {
-  const old = byName(before, (crate) => crate.name);
-  const now = byName(after, (crate) => crate.name);
+function* crateChanges(before: Policy, after: Policy): Sliced<PolicyChange[]> {
+  const old = byName(before.crates, (crate) => crate.name);
+  const now = byName(after.crates, (crate) => crate.name);
+  for (const policy of [before, after]) yield* carriersInSlices(null, policy);
   // Each crate is encoded in a slice of its own.
-  for (const crate of [...before, ...after])
+  for (const crate of [...before.crates, ...after.crates])
     if (old.has(crate.name) && now.has(crate.name)) yield void crateText(crate);
   const changes: PolicyChange[] = [];
   for (const change of yield* changesOf("crate", old, now, crateText)) {
     const { name } = change;
-    const resources = yield* changesOf("resource", resourcesOf(old.get(name)), resourcesOf(now.get(name)), textOf);
+    const had = resourcesOf(before, old.get(name));
+    const has = resourcesOf(after, now.get(name));
+    const resources = yield* changesOf("resource", had, has, (text) => text());
     changes.push(change);
     // An expanded crate may have more resources than a call takes arguments.
     yield* eachInSlices(resources, (one) => void changes.push({ ...one, name: `${name}: ${one.name}` }));
@@ -124,11 +128,12 @@ function byName<T>(items: readonly T[], name: (item: T) => string): ReadonlyMap<
 
 const lineName = ({ match }: PolicyLine): string => match;
 
-/** The resources of a crate by id, each with all its declarations, since a later one may add to the first. */
-function resourcesOf(crate: Crate | undefined): ReadonlyMap<string, readonly ListedResource[]> {
+/** By id, the text of each resource of a crate. It has all declarations, since a later one may add to the first. */
+function resourcesOf(policy: Policy, crate: Crate | undefined): ReadonlyMap<string, () => string> {
   const byId = new Map<string, ListedResource[]>();
-  for (const one of crate === undefined ? [] : listedResources(crate)) append(byId, one.name, one);
-  return byId;
+  if (crate === undefined) return new Map();
+  for (const one of listedResources(crate)) append(byId, one.name, one);
+  return new Map([...byId].map(([id, listed]) => [id, () => textOf(listed, policy, crate)]));
 }
 
 /** For each template, whether it is rendered exactly. */
@@ -151,12 +156,21 @@ function filesByPath(policy: Policy | null): ReadonlyMap<string, FileSource> {
   return byName(policy === null ? [] : filesOf(policy), ({ path }) => path);
 }
 
-const crateText = memoized(({ variables, resources, expansion }: Crate): string => {
-  const selected = JSON.stringify([variables, expansion?.selections ?? [], expansion?.usual ?? resources.length]);
+const crateText = memoized(({ variables, resources, expansion, isStrict }: Crate): string => {
+  const selected = JSON.stringify([
+    isStrict,
+    variables,
+    expansion?.selections ?? [],
+    expansion?.usual ?? resources.length,
+  ]);
   return `${selected} ${catalogFingerprint(encodeCatalog(resources))}`;
 });
 
-function textOf(listed: readonly ListedResource[]): string {
+/** A resource that comes under a strict rule has changed, though no edit shows it. */
+function textOf(listed: readonly ListedResource[], policy: Policy, crate: Crate): string {
   const fingerprint = catalogFingerprint(encodeCatalog(listed.map(({ resource }) => resource)));
-  return [fingerprint, ...listed.map(({ audience }) => audience)].join("\n");
+  return [
+    fingerprint,
+    ...listed.flatMap(({ audience, resource }) => [audience, ...rulesIn(policy, crate, resource)]),
+  ].join("\n");
 }

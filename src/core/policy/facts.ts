@@ -102,6 +102,12 @@ export function factOfVariable(variable: string): FactName | undefined {
   return factsByVariable.get(variable);
 }
 
+/** Whether the variable is a fact that a machine may fail to tell. The agent always knows its own architecture. */
+export function mayBeUnknown(variable: string): boolean {
+  const fact = factOfVariable(variable);
+  return fact !== undefined && fact !== "architecture" && isFactText(fact, unknownFact);
+}
+
 /**
  * Orders versions by their runs of digits and of letters, from the left: 6.1.0-9 is below 6.1.0-30, and 6.1 is below
  * 6.1.0. What stands between the runs does not count, and letters are below digits.

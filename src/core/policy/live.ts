@@ -28,6 +28,7 @@ import { sourcesIn } from "./file-source.ts";
 import { excessOf } from "./weight.ts";
 import { conditionsLevel, isWanted, isWantedWith, type Known } from "./conditions/selection.ts";
 import { leftOutOf, type LeftOut } from "./conditions/left-out.ts";
+import { strictMark } from "./strict-mark.ts";
 
 /** The resources for one machine. */
 export interface Catalog {
@@ -194,8 +195,19 @@ const usualByDigest = memoized((crate: Crate) => {
 
 /** The catalog of a policy line. Authors sign its hash, so for a given policy its bytes must never change (AU-1). */
 export function lineCatalog(policy: Policy, line: PolicyLine): Catalog {
-  const ordered = lineResources(policy, line);
-  return catalogOf(ordered.ok ? ordered.resources : []);
+  return catalogOf(catalogResources(policy, line));
+}
+
+/** What that catalog holds: the `lineResources`, and the mark if a crate is strict. */
+export function catalogResources(policy: Policy, line: PolicyLine): readonly Resource[] {
+  const ordered = sortResources(
+    cratesOf(policy, line).flatMap((crate) => [...markOf(crate), ...declaredIn(crate, line)]),
+  );
+  return ordered.ok ? ordered.resources : [];
+}
+
+function markOf({ isStrict }: Crate): readonly Resource[] {
+  return isStrict === true ? [strictMark] : [];
 }
 
 export function catalogOf(resources: readonly Resource[]): Catalog {
@@ -226,7 +238,9 @@ export function cratesOf({ crates }: Policy, line: PolicyLine): Crate[] {
 }
 
 const fingerprintOf = (resources: readonly Resource[]): string => catalogFingerprint(encodeCatalog(resources));
-const usualContent = memoized((crate: Crate) => fingerprintOf(crate.resources.slice(0, usualCount(crate))));
+const usualContent = memoized((crate: Crate) =>
+  fingerprintOf([...markOf(crate), ...crate.resources.slice(0, usualCount(crate))]),
+);
 const selectedContents = memoized((_crate: Crate) => new Map<Selection, string>());
 
 /** A text that is equal for two crates and lines only if the lines get the same resources, variables aside. */

@@ -4,7 +4,7 @@
  */
 import { append } from "../kernel/collections.ts";
 import type { Hostname } from "../pattern/hostname.ts";
-import { field, resourceText, templateValuesText, type ChangedText } from "./changed-texts.ts";
+import { field, resourceText, rulesText, templateValuesText, type ChangedText } from "./changed-texts.ts";
 import { encodeCatalog } from "./codec.ts";
 import type { PolicyChange } from "./difference.ts";
 import { resourcesFor } from "./expansion.ts";
@@ -21,6 +21,7 @@ import { hiddenText } from "./secrets.ts";
 import { required } from "../kernel/assert.ts";
 import { conditionOf, declarationId, selectResources } from "./conditions/selection.ts";
 import { editionName } from "./edition.ts";
+import { rulesFor } from "./strict-rules.ts";
 
 /** One thing that a machine gets. It has changed exactly when `identity` has; `text` is without secrets. */
 interface Part extends Pick<PolicyChange, "of" | "name"> {
@@ -28,6 +29,7 @@ interface Part extends Pick<PolicyChange, "of" | "name"> {
   readonly text: string;
   /** Differs when something has changed that `text` hides. */
   readonly hidden?: string;
+  readonly rules?: readonly string[];
 }
 
 export interface MachineChanges {
@@ -61,7 +63,9 @@ function changeOf(was: Part | undefined, is: Part | undefined): ChangedText[] {
   if (part === undefined || was?.identity === is?.identity) return [];
   const what = was === undefined ? "added" : is === undefined ? "removed" : "changed";
   const remark = what === "changed" && was?.hidden !== is?.hidden ? "(a secret here has changed)\n" : "";
-  return [{ what, of: part.of, name: part.name, before: was?.text ?? "", after: `${is?.text ?? ""}${remark}` }];
+  const [had = [], has = []] = what === "changed" ? [was?.rules, is?.rules] : [];
+  const before = (was?.text ?? "") + rulesText(had, has);
+  return [{ what, of: part.of, name: part.name, before, after: (is?.text ?? "") + remark + rulesText(has, had) }];
 }
 
 /** The line, the resources in the order of a run, and the files. */
@@ -86,13 +90,21 @@ function partsOf({ crates }: Policy, line: PolicyLine, { isSecret, mask }: Secre
   const resources = sorted.ok ? sorted.resources : [];
   const text = field("match", line.match) + field("crates", line.crates.join(", "));
   const parts = new Map<string, Part>([["line", { of: "line", name: line.match, identity: text, text }]]);
+  const isStrict = line.crates.some((name) => byName.get(name)?.isStrict === true);
   for (const real of resources) {
     const id = declarationId(real);
     const [shown] = mergeResources(byId.get(id) ?? []);
     if (shown === undefined) continue;
-    const identity = catalogFingerprint(encodeCatalog([real]));
+    const rules = isStrict ? rulesFor(real) : [];
+    const identity = catalogFingerprint(encodeCatalog([real])) + rules.join();
     const hidden = "secrets" in real ? JSON.stringify(real.secrets) : undefined;
-    const part = { of: "resource", name: mask(declarationId(shown)), identity, text: filledText(shown) } as const;
+    const part = {
+      of: "resource",
+      name: mask(declarationId(shown)),
+      identity,
+      rules,
+      text: filledText(shown),
+    } as const;
     parts.set(`resource ${id}`, hidden === undefined ? part : { ...part, hidden });
   }
   for (const { path, digest, size } of sourcesIn(resources))

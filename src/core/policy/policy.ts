@@ -18,6 +18,8 @@ export interface Crate {
   /** With an `expansion`, a line gets only some of these: see `resourcesFor`. */
   readonly resources: readonly Resource[];
   readonly expansion?: Expansion;
+  /** Its machines follow the rules of strict-rules.ts. */
+  readonly isStrict?: true;
 }
 
 /** What a publish made of a crate that uses `each`, or variables that a bolt cannot fill in (expansion.ts). */

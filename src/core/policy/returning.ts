@@ -21,6 +21,7 @@ import { resourceId, type FileSource, type Resource } from "./resource.ts";
 import { isNotationName, notationName } from "./variable-value.ts";
 import { lazyMaskOf, shownName } from "./secrecy.ts";
 import { isMadeName } from "./crate-notes.ts";
+import { carriersInSlices, rulesIn } from "./strict-rules.ts";
 
 interface Part {
   /** `crate NAME` or `line PATTERN`; empty for the order of the lines. */
@@ -30,6 +31,8 @@ interface Part {
   readonly name: string;
   /** The declarations of a resource, or lines of text. */
   readonly items: (Resource | string)[];
+  /** The strict rules that bind its first declaration. */
+  readonly rules: readonly string[];
 }
 
 /** The parts of a policy, keyed by the names under which they are reported. */
@@ -225,12 +228,20 @@ function withText(resource: Resource, texts: ReadonlyMap<string, string>): Resou
   return content === undefined ? resource : { ...inline, content };
 }
 
-function* partsOf({ lines, crates }: Policy, texts: ReadonlyMap<string, string>): Sliced<Parts> {
+function* partsOf(policy: Policy, texts: ReadonlyMap<string, string>): Sliced<Parts> {
+  const { lines, crates } = policy;
+  yield* carriersInSlices(null, policy);
   const parts = new Map<string, Part>();
-  const add = (owner: string, kind: Part["kind"], name: string, items: Part["items"]): void => {
+  const add = (
+    owner: string,
+    kind: Part["kind"],
+    name: string,
+    items: Part["items"],
+    rules: Part["rules"] = [],
+  ): void => {
     const key = owner === "" ? name : `${owner}: ${name}`;
     const known = parts.get(key);
-    if (known === undefined) parts.set(key, { owner, kind, name, items });
+    if (known === undefined) parts.set(key, { owner, kind, name, items, rules });
     else for (const item of items) known.items.push(item);
   };
   const addVariables = (owner: string, variables: Variables): void => {
@@ -243,11 +254,18 @@ function* partsOf({ lines, crates }: Policy, texts: ReadonlyMap<string, string>)
     add(`line ${line.match}`, "crates", "its crates", [...line.crates]);
     addVariables(`line ${line.match}`, line.variables);
   });
-  for (const { name, variables, resources } of crates) {
+  for (const crate of crates) {
+    const { name, variables, resources } = crate;
     add(`crate ${name}`, "order", "the order of its resources", resources.map(resourceId));
     addVariables(`crate ${name}`, variables);
     for (const resource of resources)
-      add(`crate ${name}`, "resource", resourceId(resource), [withText(resource, texts)]);
+      add(
+        `crate ${name}`,
+        "resource",
+        resourceId(resource),
+        [withText(resource, texts)],
+        rulesIn(policy, crate, resource),
+      );
     yield;
   }
   return parts;
@@ -329,7 +347,7 @@ const ownersOf = memoized(
 );
 
 function differs(before: Part | undefined, after: Part | undefined): boolean {
-  if (JSON.stringify(before?.items) === JSON.stringify(after?.items)) return false;
+  if (JSON.stringify([before?.items, before?.rules]) === JSON.stringify([after?.items, after?.rules])) return false;
   const was = factsOf(before);
   const is = factsOf(after);
   if ((before ?? after)?.kind === "order") return !sameTexts(among(was, is), among(is, was));
@@ -339,12 +357,12 @@ function differs(before: Part | undefined, after: Part | undefined): boolean {
 }
 
 /**
- * How the templates of a part are rendered. A publish chooses that, even without an edit, so it is a separate change.
+ * How the templates of a part are rendered, and which rules bind it. A publish chooses both, even without an edit, so they
+ * are a separate change.
  */
-function renderingOf({ items }: Part): string {
-  return JSON.stringify(
-    items.map((item) => (typeof item !== "string" && item.kind === "file" ? item.notations : null)),
-  );
+function renderingOf({ items, rules }: Part): string {
+  const notations = items.map((item) => (typeof item !== "string" && item.kind === "file" ? item.notations : null));
+  return JSON.stringify([notations, rules]);
 }
 
 /** A test of whether a policy has a change. */

@@ -12,6 +12,7 @@ import { policyLimits, type Crate, type Policy, type PolicyLine } from "./policy
 import { resourceLimits } from "./resource-limits.ts";
 import { kindOf, type Resource } from "./resource.ts";
 import { holdsCollection, withinJson } from "./variable-value.ts";
+import { strictMark } from "./strict-mark.ts";
 
 /** A text of a resource, or the catalog of a policy line, that is too large for a machine. */
 export type Excess =
@@ -123,9 +124,11 @@ function weigh(crate: Crate, longest: Longest, excess: Excess[]): Weight {
     }
     return bytes;
   });
+  // The mark is a resource of the catalog, and earlier releases count it as one.
+  const marks = crate.isStrict === true ? [strictMark] : [];
   if (expansion === undefined) {
-    const bytes = growths.reduce((sum, growth) => sum + growth, encodeCatalog(resources).length);
-    const weight = { bytes, resources: resources.length };
+    const bytes = growths.reduce((sum, growth) => sum + growth, encodeCatalog([...marks, ...resources]).length);
+    const weight = { bytes, resources: marks.length + resources.length };
     return () => weight;
   }
   // `ends[at]` is the size of all resources before that place.
@@ -133,11 +136,12 @@ function weigh(crate: Crate, longest: Longest, excess: Excess[]): Weight {
   for (const [at, one] of resources.entries())
     ends.push((ends[at] ?? 0) + encodeCatalog([one]).length + (growths[at] ?? 0));
   const sizeOf = (at: number, count: number): number => (ends[at + count] ?? 0) - (ends[at] ?? 0);
+  const usual = marks.reduce((sum, mark) => sum + encodeCatalog([mark]).length, sizeOf(0, usualCount(crate)));
   return (line) => {
-    let bytes = sizeOf(0, usualCount(crate));
+    let bytes = usual;
     for (const { at, removes, adds } of selectionFor(crate, line)?.edits ?? [])
       bytes = adds.reduce((sum, added) => sum + sizeOf(added, 1), bytes - sizeOf(at, removes));
-    return { bytes, resources: countFor(crate, line) };
+    return { bytes, resources: marks.length + countFor(crate, line) };
   };
 }
 

@@ -4,10 +4,14 @@ import { sortResources } from "../../core/policy/order.ts";
 import { resourceId, type Resource } from "../../core/policy/resource.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { foldersFirst } from "./resources/files/folder-order.ts";
-import { conditionOf, isWanted, selectResources } from "../../core/policy/conditions/selection.ts";
+import { conditionOf, isWanted, selectResources, type Known } from "../../core/policy/conditions/selection.ts";
 import { openDeclarations, turnsOf } from "./path-conditions.ts";
 import { assertionOf, stoppedText } from "../../core/policy/assertion.ts";
 import { hidePrivateKeys } from "../../core/policy/private-keys.ts";
+import { isStrictMark, withoutMark } from "../../core/policy/strict-mark.ts";
+import { unknownFactIn, withoutUnknown, withUnknownTagged } from "../../core/policy/unknown-facts.ts";
+import { pathOf } from "../../core/policy/subject.ts";
+import type { FilledResource } from "./resources/unknown-fact.ts";
 
 /** The last result for each catalog, which stays right until a fact changes. */
 const lastFilled = new WeakMap<readonly Resource[], { readonly key: string; readonly filled: readonly Resource[] }>();
@@ -46,20 +50,16 @@ function fillAnew(
   values: Readonly<Record<EnvoyVariable, string>>,
 ): readonly Resource[] {
   const known = new Map<string, string>(Object.entries(values));
+  const valueOf: Known = (name) => known.get(name);
+  const isStrict = resources.some(isStrictMark);
+  const printed = isStrict ? withoutUnknown(valueOf) : valueOf;
   const unknown = new Set<string>();
   const fill = (text: string): string => {
     for (const name of namesIn(text)) if (!known.has(name)) unknown.add(name);
-    return unescapeBraces(fillText(text, (name) => known.get(name)));
+    return unescapeBraces(fillText(text, printed));
   };
-  const selected = selectResources(resources, (name) => known.get(name));
-  const undecided = selected.find(
-    (one) =>
-      isWanted(
-        one,
-        (name) => known.get(name),
-        () => false,
-      ) === undefined,
-  );
+  const selected = selectResources(withoutMark(resources), valueOf);
+  const undecided = selected.find((one) => isWanted(one, valueOf, () => false) === undefined);
   if (undecided !== undefined) {
     const message =
       "The catalog has a condition that this machine cannot evaluate. Correct the policy and publish it again.";
@@ -70,14 +70,20 @@ function fillAnew(
     const next = "correct the crate, or take it from this machine in envoys.vgo";
     throw new Refused({
       code: "ASSERTION_FAILED",
-      message: stoppedText + hidePrivateKeys(fill(broken)),
+      message: stoppedText + hidePrivateKeys(fill(fillText(broken, valueOf))),
       next,
     });
   }
-  // Most resources have nothing to fill in, and testing for that costs much less than copying them.
-  const filled = selected.map((one) =>
-    JSON.stringify(one).includes("{{") ? { ...fillAll(one, fill), ...conditionOf(one) } : one,
-  );
+  const lacked = new Map<string, string>();
+  const filled = selected.map((given) => {
+    // Most resources have nothing to fill in, and testing for that costs much less than copying them.
+    if (!JSON.stringify(given).includes("{{")) return given;
+    const one = isStrict ? withUnknownTagged(given, valueOf) : given;
+    const whole = { ...fillAll(one, fill), ...conditionOf(one) };
+    const fact = isStrict ? unknownFactIn(one, valueOf) : undefined;
+    if (fact !== undefined) lacked.set(resourceId(whole), fact);
+    return whole;
+  });
   const ordered = sortResources(turnsOf(filled));
   const [name] = unknown;
   if (name !== undefined) {
@@ -86,8 +92,9 @@ function fillAnew(
   }
   if (ordered.ok) {
     const open = openDeclarations(filled);
-    const turns = foldersFirst(ordered.resources);
-    return open.size === 0 ? turns : turns.flatMap((one) => open.get(resourceId(one)) ?? one);
+    const turns = foldersFirst(ordered.resources, isStrict);
+    const all = open.size === 0 ? turns : turns.flatMap((one) => open.get(resourceId(one)) ?? one);
+    return lacked.size === 0 ? all : withLacks(all, lacked);
   }
   const why = {
     unknown: "refers to a resource that it does not contain",
@@ -97,4 +104,21 @@ function fillAnew(
   const value = ordered.type === "cycle" ? ordered.cycle.join(" -> ") : ordered.id;
   const message = `The catalog ${why[ordered.type]}. Correct the policy and publish it again.`;
   throw new Refused({ code: "CATALOG_BAD", message, value, next: "vigocli config validate" });
+}
+
+/**
+ * Notes the unknown facts, which are given by the ids of their resources. `paths` and `users` spare what other resources
+ * name, so they lack a fact too while it hides such a name.
+ */
+function withLacks(resources: readonly Resource[], lacked: ReadonlyMap<string, string>): readonly FilledResource[] {
+  const factIn = (names: readonly string[]): string | undefined =>
+    [...lacked.values()].find((fact) => names.some((name) => namesIn(name).includes(fact)));
+  const ofKind: Partial<Record<Resource["kind"], string | undefined>> = {
+    paths: factIn(resources.flatMap((one) => pathOf(one) ?? [])),
+    users: factIn(resources.flatMap((one) => (one.kind === "user" ? one.name : []))),
+  };
+  return resources.map((one) => {
+    const lacks = lacked.get(resourceId(one)) ?? ofKind[one.kind];
+    return lacks === undefined ? one : { ...one, lacks };
+  });
 }

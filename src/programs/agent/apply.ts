@@ -55,6 +55,8 @@ import { labelOwn, restoreLabels, unlabeled } from "./resources/files/labels.ts"
 import { PathConditions } from "./path-conditions.ts";
 import { makeParents, parentRights } from "./resources/files/parent-folders.ts";
 import { Fetches } from "./resources/downloads/fetches.ts";
+import { isStrictMark } from "../../core/policy/strict-mark.ts";
+import { lackedFact } from "./resources/unknown-fact.ts";
 
 /** The detail of a resource that a stop of the agent has kept from its turn. */
 export const agentStopsText = "the agent stops";
@@ -158,7 +160,13 @@ async function applyInto(
     const { filled, stop } = fillOrStop(resources, options.values);
     const ordered = withHealthLast(filled);
     const isPolicy = stop === null && !isPlaceholder(ordered, options);
-    const run = new ApplyRun(options, tree, refreshes, ordered, isPolicy);
+    const run = new ApplyRun(
+      { ...options, isStrict: resources.some(isStrictMark) },
+      tree,
+      refreshes,
+      ordered,
+      isPolicy,
+    );
     const tell = (id: string, { result, detail }: Verdict): void => {
       // The id of a `line` resource contains its text, which may be a key.
       const shown = result === "ok" ? id : hidePrivateKeys(id);
@@ -166,7 +174,10 @@ async function applyInto(
       options.onResult?.(shown, result, detail);
     };
     const isWhole = options.local === undefined && isPolicy;
-    for (const outcome of [...run.putBack(), ...(isWhole ? sweepJobs(ordered, options) : [])])
+    // An id with an unknown fact is not the one that earlier runs have noted, which has therefore not left the policy.
+    const hasAllIds =
+      isWhole && !ordered.some((one) => lackedFact(one) !== undefined && resourceId(one).includes("{{"));
+    for (const outcome of [...run.putBack(), ...(hasAllIds ? sweepJobs(ordered, options) : [])])
       tell(outcome.id, outcome);
     const values = new Map<string, string>(options.dryRun ? Object.entries(options.values) : []);
     // `vigo apply` lists them itself, from the whole policy.
@@ -191,7 +202,7 @@ async function applyInto(
     // A failed assertion must not keep the changes of another version from being taken back.
     if (stop !== null) throw stop;
     run.finish(report);
-    if (isWhole) refreshes.keepOnly([...ordered.map(resourceId), daemonReloadId]);
+    if (hasAllIds) refreshes.keepOnly([...ordered.map(resourceId), daemonReloadId]);
     return null;
   } catch (caught) {
     return cutBytes(refusalLine(refusalOf(options.root ?? "/", caught)), runLimits.errorBytes);
@@ -222,7 +233,7 @@ class ApplyRun {
 
   /** `isPolicy` is false for an empty catalog that stands in for one which is not applied. */
   constructor(
-    options: RunOptions,
+    options: RunOptions & Pick<ResourceContext, "isStrict">,
     tree: FileTree,
     refreshes: PendingRefreshes,
     catalog: readonly Resource[],
@@ -245,7 +256,7 @@ class ApplyRun {
     const { fetches, onFetching } = options;
     fetches.keepOnly(catalog);
     const downloads = { folder: options.stateFolder, cancel: options.cancel, fetches, onFetching };
-    const { hasSystemd = existsSync("/run/systemd/system"), withdrawn } = options;
+    const { hasSystemd = existsSync("/run/systemd/system"), withdrawn, isStrict } = options;
     const apt = new Apt(run, { withdrawn });
     const values = new Map<string, string>(Object.entries(options.values));
     this.conditions = new PathConditions(
@@ -255,7 +266,14 @@ class ApplyRun {
     );
     const { hasSelinux = tree.root === null && existsSync("/sys/fs/selinux/enforce") } = options;
     const system = { hasSystemd, hasSelinux, family: options.values["envoy.family"], dnf: new Dnf(run, options) };
-    const machine = { tree, run, ...system, catalog: this.conditions.catalog, onShell: options.local?.onShell };
+    const machine = {
+      tree,
+      run,
+      ...system,
+      isStrict,
+      catalog: this.conditions.catalog,
+      onShell: options.local?.onShell,
+    };
     const units = new UnitFiles(machine, refreshes);
     // Such a command has asked systemd itself, so its step is empty.
     const onEndsAgent = (): void => options.defer(() => Promise.resolve());
@@ -263,6 +281,7 @@ class ApplyRun {
     this.#batches = new PackageBatches(this.#ctx, {
       mayGoEarly: async (one) =>
         !this.conditions.has(one) &&
+        lackedFact(one) === undefined &&
         one.dependsOn.every((id) => this.#results.has(id)) &&
         (this.#skipped(one) ?? (await this.#held(resourceId(one)))) === null,
       owe: (one) => void refreshes.add([resourceId(one), ...this.#muted(resourceId(one), one).notify]),

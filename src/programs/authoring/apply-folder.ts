@@ -15,7 +15,7 @@ import type { DryRunReport, DryRunResult } from "../../core/fleet-model/dry-run.
 import { exitCodes, type ExitCode } from "../../core/kernel/errors/exit-codes.ts";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import type { Facts } from "../../core/policy/facts.ts";
-import { lineCatalog, lineResources, type Catalog } from "../../core/policy/live.ts";
+import { lineCatalog, catalogResources, type Catalog } from "../../core/policy/live.ts";
 import { sourceChanged } from "../../core/rooms/policy/refusals.ts";
 import type { ApplyFlags } from "../agent/apply-options.ts";
 import type { DeferredStep, LocalRun } from "../agent/apply.ts";
@@ -110,9 +110,9 @@ async function askAboutCommands(job: Job, values: EnvoyValues): Promise<Job["agr
   const { flags, confirm } = job;
   if (job.machine.root === null || !flags.commands || flags.yes === true) return undefined;
   if (confirm === undefined) return new Set();
-  const sent = lineResources(job.policy.live.policy, job.line);
+  const sent = catalogResources(job.policy.live.policy, job.line);
   // The run reports a catalog that cannot be filled in.
-  const reaching = reachingMachine(unlessRefused(() => fillCatalog(sent.ok ? sent.resources : [], values)) ?? []);
+  const reaching = reachingMachine(unlessRefused(() => fillCatalog(sent, values)) ?? []);
   const isAgreed = reaching.length > 0 && (await confirm(questionAbout(reaching)));
   if (job.cancel.aborted)
     throw new Refused({ code: "CONFIRMATION_NEEDED", message: "You did not answer; nothing was changed." });

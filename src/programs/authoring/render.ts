@@ -7,7 +7,7 @@ import { field, isUnwritten } from "../../core/policy/changed-texts.ts";
 import { leftOutOf, type LeftOut } from "../../core/policy/conditions/left-out.ts";
 import type { Facts } from "../../core/policy/facts.ts";
 import { envoyValues, fillAll, type EnvoyValues } from "../../core/policy/fill.ts";
-import { cratesOf, declaredBy, lineResources } from "../../core/policy/live.ts";
+import { cratesOf, declaredBy, catalogResources } from "../../core/policy/live.ts";
 import type { PolicyLine } from "../../core/policy/policy.ts";
 import { hidePrivateKeys, holdsPrivateKey } from "../../core/policy/private-keys.ts";
 import { resourceLimits } from "../../core/policy/resource-limits.ts";
@@ -24,6 +24,7 @@ import { caseKey } from "../../adapters/compiler/stacks.ts";
 import { isWanted } from "../../core/policy/conditions/selection.ts";
 import { resourcesFor } from "../../core/policy/expansion.ts";
 import { assertionsOn, withCrateNamed } from "../../core/fleet-model/failed-assertion.ts";
+import { factUnknown, lackedFact } from "../agent/resources/unknown-fact.ts";
 
 export interface ImaginedMachine {
   readonly hostname: Hostname;
@@ -54,11 +55,9 @@ export function resourcesOn(
   line: PolicyLine | undefined,
   machine: ImaginedMachine,
 ): { readonly resources: readonly Resource[]; readonly leftOut: readonly LeftOut[] } {
-  const { policy } = folder.live;
-  const sent = line && lineResources(policy, line);
-  if (line === undefined || sent?.ok !== true) return { resources: [], leftOut: [] };
+  if (line === undefined) return { resources: [], leftOut: [] };
   const values = valuesOn(machine);
-  const { filled, stop } = fillOrStop(sent.resources, values);
+  const { filled, stop } = fillOrStop(catalogResources(folder.live.policy, line), values);
   if (stop !== null)
     throw new Refused({
       ...stop.refusal,
@@ -106,6 +105,8 @@ export async function renderResource(
   const hide = secrets === null ? null : hiderOf([...own, ...secrets.filter(({ length }) => length >= shortestCopy)]);
   const shown = <T>(value: T): T => (hide === null ? value : fillAll(value, (text) => hidePrivateKeys(hide(text))));
   const head = { id: shown(resourceId(resource)), kind: resource.kind, fields: shown(fieldsOf(resource)) };
+  const fact = lackedFact(resource);
+  if (fact !== undefined) return { ...head, error: factUnknown(resource, fact).refusal.message };
   if (resource.kind !== "file") return head;
   const real = await contentOf(resource, folder, hide === null);
   const values = hide === null ? undefined : resource.values?.map(hide);

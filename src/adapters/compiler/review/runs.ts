@@ -1,7 +1,7 @@
 /**
- * Before a publish, looks for three mistakes: shell commands in `unless`, `only_if` and `check` that /bin/sh cannot run,
- * private content in a file that sets no mode, and a password in a URL that is no secret. The first two are only
- * warnings, because /bin/sh is bash on some machines, and a key may be meant for all users to read.
+ * Before a publish, looks for shell commands in `unless`, `only_if` and `check` that cannot run, for private content in a
+ * file that sets no mode, and for a password in a URL that is no secret. What would leak is refused. What only makes a
+ * resource fail on some machines is a warning.
  */
 import { spawnSync } from "node:child_process";
 import { namesIn, unescapeBraces } from "../../../core/policy/fill.ts";
@@ -11,6 +11,7 @@ import { secretsOf } from "../../../core/policy/secrets.ts";
 import { bashWordsIn } from "../../os/bash-words.ts";
 import type { StacksFiles } from "../files.ts";
 import type { Remark, Reviewer } from "./reviewer.ts";
+import { asksForProgram, commandsIn } from "../../os/guard-text.ts";
 
 /**
  * Parsing a command starts a shell, so only this many are parsed. Agents find errors in the rest before they do harm.
@@ -71,6 +72,27 @@ function syntaxComplaint(text: string, files: StacksFiles): string | null {
   return known.get(text) ?? null;
 }
 
+/** A guard that needs what its own command installs fails on every machine that is to run the command. */
+const ownPrograms: Reviewer = {
+  concerns: (written) => written.kind === "command" && written.unless !== null,
+  review: (resource) => {
+    if (resource.kind !== "command" || resource.unless === null) return [];
+    const [first = []] = commandsIn(resource.unless);
+    const [program = ""] = first;
+    if (asksForProgram(first) || !commandsIn(resource.run).some((words) => installs(words, program))) return [];
+    const message =
+      `The command seems to install ${program}, but does not run while its guard lacks that program. ` +
+      `Begin the guard with \`command -v ${program} &&\`.`;
+    return [{ field: ["unless"], message, value: resource.unless }];
+  },
+};
+
+function installs([tool = "", ...args]: readonly string[], program: string): boolean {
+  const isTarget = (word: string): boolean => word === program || word.endsWith(`bin/${program}`);
+  const isInstaller = args.includes("install") || /^(?:install|cp|mv|ln|curl|wget|chmod)$/u.test(tool);
+  return isInstaller && tool !== program && args.some(isTarget);
+}
+
 const privateFiles: Reviewer = {
   concerns: (written) =>
     (written.kind === "line" || (written.kind === "file" && written.mode === null)) && written.ensure === "present",
@@ -88,19 +110,19 @@ function fileRemarks({ content, values = [], source, secrets }: FileResource, fi
   const privacy = source === undefined ? null : files.privacyOf(source);
   if (privacy === "key" || [content, ...values].some((text) => privateKeysIn(text).length > 0)) {
     const message =
-      "This file holds a private key and has no mode. A new one gets 0600, but one that " +
-      `exists keeps the mode that it has. ${sayMode}`;
+      "This file holds a private key and has no mode. A new one gets 0600, but the resource " +
+      `fails where the file exists and others can read it. ${sayMode}`;
     return [{ field: ["file"], message }];
   }
   if (privacy !== "closed") return [];
   const message = `Others cannot read this source, but its mode does not travel: a new file gets 0644. ${sayMode}`;
-  return [{ field: ["source"], message, value: source?.path }];
+  return [{ field: ["source"], message, value: source?.path, refuses: true }];
 }
 
 function lineRemarks({ line, secrets }: LineResource): Remark[] {
   if (secrets !== undefined || privateKeysIn(line).length === 0) return [];
   const message =
-    "This line holds a private key, and a file that exists keeps the mode that it has. " +
+    "This line holds a private key, and fails where others can read its file, unless a `file` gives that a mode. " +
     "Write the key below `secrets`, and give the line `replaces`.";
   return [{ field: ["line"], message }];
 }
@@ -123,4 +145,4 @@ const openPasswords: Reviewer = {
   },
 };
 
-export const runReviewers: readonly Reviewer[] = [shellTexts, privateFiles, openPasswords];
+export const runReviewers: readonly Reviewer[] = [shellTexts, ownPrograms, privateFiles, openPasswords];

@@ -47,6 +47,12 @@ export const reportedErrors = {
   DOWNLOAD_CHECKSUM: ["failed", "The download has another SHA-256 than the policy.", "compare url and sha256"],
   DOWNLOAD_FAILED: ["failed", "The URL could not be fetched.", "try the URL on the machine"],
   DRY_RUN_CUT: ["failed", "The dry run stopped early, so the rest is unknown.", "the same command again"],
+  FACT_UNKNOWN: [
+    "failed",
+    "The resource would print a fact that the machine does not tell.",
+    "give the fact a default",
+    "lasting",
+  ],
   HEALTH_FAILED: ["failed", "A test of health did not succeed.", "read its output in the run"],
   FILE_NOT_THERE: [
     "notFound",
@@ -64,7 +70,11 @@ export const reportedErrors = {
     "group-settings",
   ],
   GUARD_BAD: ["failed", "/bin/sh does not understand the guard.", "correct the policy", "lasting"],
-  GUARD_FAILED: ["failed", "The guard could not run to its end.", "try it on the machine with sh -c"],
+  GUARD_FAILED: [
+    "failed",
+    "The guard could not run to its end, or a program of `unless` is missing.",
+    "try it on the machine with sh -c",
+  ],
   KEYS_UNSAFE: ["failed", "Another user controls the home, .ssh or authorized_keys.", "correct owner and mode"],
   LABEL_FAILED: ["failed", "A new file has not got its SELinux label.", "restorecon -v PATH"],
   LINE_BAD: ["failed", "The line or its section has the wrong form.", "correct the policy", "lasting"],
@@ -83,6 +93,7 @@ export const reportedErrors = {
     "package-may-mend",
   ],
   MODE_BAD: ["failed", "The mode has the wrong form.", "correct the policy", "lasting"],
+  MODE_NEEDED: ["failed", "All users can read a file that is to hold a secret or private key.", "give the file a mode"],
   MOUNT_BAD: [
     "failed",
     "The device, type or an option of the mount has the wrong form.",

@@ -23,6 +23,7 @@ import { checkCron } from "./services/cron.ts";
 import { checkService } from "./services/service.ts";
 import { statusOf } from "./files/entry.ts";
 import { withSshdRivals } from "./files/sshd-rivals.ts";
+import { factUnknown, lackedFact } from "./unknown-fact.ts";
 
 interface Behavior<R> {
   /** Compares the machine with the resource and changes nothing. `isRefreshed`: a notifier has changed (RS-3). */
@@ -85,6 +86,8 @@ export async function checkResource(
   ctx: ResourceContext,
   isRefreshed: boolean,
 ): Promise<CheckResult> {
+  const fact = lackedFact(resource);
+  if (fact !== undefined) throw factUnknown(resource, fact);
   return withSshdRivals(await behaviorOf(resource).check(resource, ctx, isRefreshed), resource, ctx);
 }
 

@@ -38,6 +38,8 @@ export interface ResourceContext {
   readonly hasSystemd: boolean;
   /** All resources of this machine. */
   readonly catalog: readonly Resource[];
+  /** Whether the catalog has the mark of core/policy/strict-mark.ts. */
+  readonly isStrict: boolean;
   readonly hasSelinux: boolean;
   /** The fact of that name. */
   readonly family: string;

@@ -16,6 +16,7 @@ import { fetchVersion } from "../authors/live.ts";
 import { askVersions, isDone, type Version } from "../git/commit-history.ts";
 import { refusalIn, type Answer, type Session } from "../session.ts";
 import { pagesFrom } from "../../admin-api/paging.ts";
+import { isStrictMark } from "../../../core/policy/strict-mark.ts";
 
 type Failing = Answer<"run-failing">["envoys"][number];
 
@@ -104,8 +105,9 @@ function resourcesOf(catalog: Catalog | null | undefined): readonly Resource[] {
   return resources instanceof Malformed ? [] : resources;
 }
 
-/** The ids of the resources that are as before, and that no change reaches through `notify` or `depends_on`. */
+/** The ids of the resources that are as before, and that no change reaches through `notify`, `depends_on` or new rules. */
 function untouchedIn(before: readonly Resource[], after: readonly Resource[]): ReadonlySet<string> {
+  if (after.some(isStrictMark) && !before.some(isStrictMark)) return new Set();
   const textOf = (one: Resource): string => catalogFingerprint(encodeCatalog([one]));
   const old = new Set(before.map(textOf));
   const touched = new Set(after.filter((one) => !old.has(textOf(one))).map(resourceId));

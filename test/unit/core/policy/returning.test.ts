@@ -36,6 +36,7 @@ const template = (content: string, more: Partial<File> = {}): File =>
   file("/a", content, { template: [], values: [], ...more });
 const sourcedTemplate = (digit: string, content: string): File => template(content, { ...sourced(digit), content });
 const exact = { notations: ["{{ envoy.notation.port }}"] };
+const listening = file("/a", "{{ envoy.address }}");
 const usingPort = file("/a", "{{port}}");
 const withPort = (port: string, ...more: Variables): Policy =>
   policy([crate("web", [usingPort], [["port", port], ...more])]);
@@ -153,6 +154,13 @@ const stories: Readonly<Record<string, Story>> = {
     named: "crate web: file /a",
     stale: [policy([crate("web", [template("a", exact), b])], [line("*", "web", [["envoy.notation.port", "1"]])])],
     corrected: [policy([crate("web", [template("b", exact)])], [line("*", "web", [["envoy.notation.port", "1"]])])],
+  },
+  "the strict rules": {
+    good: web(listening),
+    bad: policy([{ ...crate("web", [listening]), isStrict: true }]),
+    named: "crate web: file /a",
+    stale: [policy([{ ...crate("web", [listening, b]), isStrict: true }])],
+    corrected: [policy([{ ...crate("web", [a]), isStrict: true }])],
   },
   "the quotes of a variable": {
     good: withPort("80", ["envoy.notation.port", "0"]),

@@ -101,7 +101,8 @@ const codecs: {
 function liveStacks(): LivePolicy {
   const read = readStacks(releasedStacks(), "stacks");
   if (!read.ok) throw new Error(read.problems.map(({ message }) => message).join("\n"));
-  return new LivePolicy(read.policy, 1, policyDigest(read.bytes));
+  const unmarked = { ...read.policy, crates: read.policy.crates.map(({ isStrict: _, ...crate }) => crate) };
+  return new LivePolicy(unmarked, 1, policyDigest(encodePolicy(unmarked)));
 }
 
 function firstCatalog(): Catalog {

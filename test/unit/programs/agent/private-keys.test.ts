@@ -164,11 +164,11 @@ test("SC-8 no problem of stacks/ quotes a key", () => {
   );
 });
 
-test("a source that others cannot read is warned of, unless the whole folder is like that", () => {
+test("a source that others cannot read needs a mode, unless the whole folder is like that", () => {
   const folder = stacksWith({ resources: [{ file: "/a", source: "files/a" }] }, "password");
   expect(warningsOf(folder)).toBe("");
   chmodSync(join(folder, "files/a"), 0o600);
-  expect(warningsOf(folder)).toContain("resources[0].source: Others cannot read this source");
+  expect(readStacksFolder(folder)).toMatchObject({ problems: [{ path: "resources[0].source" }] });
   chmodSync(join(folder, "envoys.vgo"), 0o600);
   expect(warningsOf(folder)).toBe("");
 });

@@ -32,14 +32,19 @@ test("resources come in the agent's order, with sources, and without what a cond
 test.each([
   ["release=13", "debian debian 13 trixie x64"],
   ["codename=jammy", "ubuntu debian 22 jammy x64"],
-  ["family=redhat --fact release=8.10", "rocky redhat 8 unknown x64"],
+  ["family=redhat --fact release=8.10", "rocky redhat 8 none x64"],
   ["architecture=arm64", "debian debian 12 bookworm arm64"],
 ])("other facts follow from %s", async (fact, out) => {
-  const text = ["system", "family", "major", "codename", "arch"].map((name) => `{{ envoy.${name} }}`).join(" ");
-  expect(await render(policyFolder([file(text)]), `web1 --content /etc/a --fact ${fact}`)).toMatchObject({
-    code: 0,
-    out,
-  });
+  const text = ["system", "family", "major", "codename | default: 'none'", "arch"]
+    .map((name) => `{{ envoy.${name} }}`)
+    .join(" ");
+  const folder = policyFolder([file(text, { template: true })]);
+  expect(await render(folder, `web1 --content /etc/a --fact ${fact}`)).toMatchObject({ code: 0, out });
+});
+
+test("a resource that would print an unknown fact fails, as on the machine", async () => {
+  const { code, out } = await render(policyFolder([file("{{ envoy.codename }}")]), "web1 --fact family=redhat");
+  expect([code, out]).toEqual([1, expect.stringContaining("envoy.codename, which is unknown")]);
 });
 
 test.each([

@@ -47,7 +47,7 @@ async function askGuards(
   const remarks: string[] = [];
   for (const { field, text, mustHold } of guards) {
     if (text === null) continue;
-    const { holds, remark } = await askGuard(field, text, resource, shell);
+    const { holds, remark } = await askGuard(field, text, resource, shell, ctx.isStrict);
     if (remark !== null) remarks.push(remark);
     if (holds !== mustHold) return { isNeeded: false, remarks };
   }

@@ -5,7 +5,8 @@
  *
  *   has words of bash that this sh lacks, or cannot be parsed -> GUARD_BAD, until the policy is corrected
  *   may not be executed, is killed, or takes too long         -> GUARD_FAILED
- *   asks for a program that is not there                      -> an answer, with a remark: `unless: tool --version`
+ *   would let the command run because a program is missing    -> GUARD_FAILED, in a strict catalog
+ *   otherwise asks for a program that is not there            -> an answer, with a remark: `unless: tool --version`
  */
 import type { ErrorCode } from "../../../../core/kernel/errors/catalog.ts";
 import { bashWordsIn, isBashCommand } from "../../../../adapters/os/bash-words.ts";
@@ -14,6 +15,7 @@ import { escapeUnsafe, quoted } from "../../../../core/kernel/text.ts";
 import type { CommandResource } from "../../../../core/policy/resource.ts";
 import { resultText, withOutput } from "./program-result.ts";
 import type { ProgramResult } from "./program.ts";
+import { lackedPrograms } from "./missing-programs.ts";
 
 /** Runs a text for /bin/sh in the folder and the environment of the guard. */
 export type Shell = (text: string) => Promise<ProgramResult>;
@@ -48,6 +50,7 @@ export async function askGuard(
   text: string,
   { name, run }: CommandResource,
   shell: Shell,
+  isStrict: boolean,
 ): Promise<GuardAnswer> {
   const refusal = (code: ErrorCode, what: string, next: string, ended?: ProgramResult): Refused => {
     const message = `Its guard \`${field}\` ${what}, so vigo cannot tell whether to run the command.`;
@@ -74,6 +77,12 @@ export async function askGuard(
   const parsed = code === codes.syntax ? await shell(`printf %s ${quoted(text)} | /bin/sh -n`) : null;
   if (parsed?.type === "exit" && parsed.code === codes.syntax)
     throw refusal("GUARD_BAD", `is not understood by /bin/sh: it ${resultText(parsed)}`, correct, parsed);
+  const [lacked] = isStrict && field === "unless" && code !== 0 ? await lackedPrograms(text, result, shell) : [];
+  if (lacked !== undefined) {
+    const program = lacked === "" ? "PROGRAM" : lacked;
+    const next = `install it first, or begin the guard with \`command -v ${program} &&\` if the command is to run without it`;
+    throw refusal("GUARD_FAILED", `needs ${lacked === "" ? "a program" : lacked}, which is not found`, next, result);
+  }
   // Code 127 means a missing program even without a message, unless the guard itself tests for one (`command -v`).
   const isSilent = trouble === codes.notFound && !/(?:^|[\s;&|(])(?:command -\w*[vV]|type|hash)\s/u.test(text);
   const named = missing.length === 0 ? "" : ` (${[...new Set(missing)].join(", ")})`;

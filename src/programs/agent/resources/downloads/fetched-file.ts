@@ -4,7 +4,8 @@ import { resourceLimits } from "../../../../core/policy/resource-limits.ts";
 import type { FileResource } from "../../../../core/policy/resource.ts";
 import { ok, type CheckResult, type ResourceContext } from "../context.ts";
 import { digestOfEntry, readEntry, statusOfKind } from "../files/entry.ts";
-import { newFileMode, newModeOf, previewOf, writingOf } from "../files/file.ts";
+import { previewOf, writingOf } from "../files/file.ts";
+import { newFileMode, newModeOf, requirePrivate } from "../files/secret-mode.ts";
 import { modeText, requireSettableRights, rightsDifferences, rightsFor, wantedRights } from "../files/ownership.ts";
 import { createHash } from "node:crypto";
 import { Deadline, fetchUrl, shownUrl, type Wanted } from "./fetch-url.ts";
@@ -26,18 +27,22 @@ export async function checkFetchedFile(resource: FileResource, ctx: ResourceCont
   let rights = rightsFor(wanted, current, newFileMode);
   const others = (): string[] =>
     current === null ? [`new file, mode ${modeText(rights.mode)}`] : rightsDifferences(rights, current);
+  const ownContent = (): Buffer => ctx.tree.within(path, (location) => readEntry(location, bytesMax).bytes);
+  // A large download is not read a second time in every run.
+  if (isSame && (current?.size ?? 0) <= resourceLimits.contentBytes)
+    requirePrivate(resource, wanted, current, ownContent, ctx);
   if (isSame && others().length === 0) return ok;
   requireSettableRights(path, rights, current);
   const fetched = isSame ? [] : [escapeUnsafe(`content from ${shownUrl(resource)}`)];
   const summary = (): string => [...others(), ...fetched].join("; ");
   const apply = async (): Promise<void> => {
-    const own = isSame ? ctx.tree.within(path, (location) => readEntry(location, bytesMax).bytes) : null;
+    const own = isSame ? ownContent() : null;
     const isOwnGood = own !== null && createHash("sha256").update(own).digest("hex") === digest;
     const content = isOwnGood
       ? own
       : await fetchedContent(resource, ctx, (bytes) => requireRoomAt(resource, bytes, ctx));
-    // A secret in the URL is none in the file.
-    rights = rightsFor(wanted, current, newModeOf({}, content));
+    requirePrivate(resource, wanted, current, () => content, ctx);
+    rights = rightsFor(wanted, current, newModeOf(resource, content, ctx));
     await writingOf(resource, { content, rights, diff: "" }, ctx).apply();
   };
   const leaves = [{ kind: "file", path, rights, bytes: null }] as const;

@@ -4,13 +4,14 @@
  */
 import type { Stats } from "node:fs";
 import { Refused } from "../../../../adapters/os/refused.ts";
-import { isRightsOnly, type FileResource, type Resource } from "../../../../core/policy/resource.ts";
+import { isRightsOnly, leavesContent, type FileResource, type Resource } from "../../../../core/policy/resource.ts";
 import { resourceLimits } from "../../../../core/policy/resource-limits.ts";
 import { pathOf } from "../../../../core/policy/subject.ts";
 import { checkPath, ok, type CheckResult, type ResourceContext } from "../context.ts";
 import { readEntry, requireSafeFileRights, setFileRights, setIdBits, statusOfKind, type Rights } from "./entry.ts";
 import type { EntryLocation } from "./file-tree.ts";
-import { checkFile, newFileMode } from "./file.ts";
+import { checkFile } from "./file.ts";
+import { newFileMode } from "./secret-mode.ts";
 import {
   requireSettableRights,
   rightsDifferences,
@@ -50,9 +51,10 @@ export async function checkFileRights(resource: FileResource, ctx: ResourceConte
   });
 }
 
-/** The mode and owner that the policy gives to a file which one of its lines is about to make. */
-export async function rightsOfNewFile(line: Resource, ctx: ResourceContext): Promise<WantedRights> {
-  const file = ctx.catalog.find((one) => isRightsOnly(one) && pathOf(one) === pathOf(line));
+/** The mode and owner that the policy gives to the file of a line. */
+export async function rightsOfLine(line: Resource, ctx: ResourceContext): Promise<WantedRights> {
+  const gives = ctx.isStrict ? leavesContent : isRightsOnly;
+  const file = ctx.catalog.find((one) => gives(one) && pathOf(one) === pathOf(line));
   return file?.kind === "file" ? wantedRights(file, ctx) : unchangedRights;
 }
 

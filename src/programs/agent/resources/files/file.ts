@@ -7,7 +7,6 @@ import type { Stats } from "node:fs";
 import { countText } from "../../../../adapters/wording/amount-text.ts";
 import { resourceLimits } from "../../../../core/policy/resource-limits.ts";
 import type { FileResource } from "../../../../core/policy/resource.ts";
-import { holdsPrivateKey } from "../../../../core/policy/private-keys.ts";
 import { escapeUnsafe } from "../../../../core/kernel/text.ts";
 import { defaultCheckOf, requireNoMistake } from "./default-check.ts";
 import { changeChecked, requireAccepted } from "./file-check.ts";
@@ -24,13 +23,7 @@ import {
 import { modeText, requireSettableRights, rightsDifferences, rightsFor, wantedRights } from "./ownership.ts";
 import { ok, checkPath, type CheckResult, type ResourceContext } from "../context.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
-
-export const newFileMode = 0o644;
-
-/** A new file with a secret or a private key is for its owner alone, unless it is given a mode. */
-export function newModeOf({ secrets }: Pick<FileResource, "secrets">, content: Uint8Array): number {
-  return secrets === undefined && !holdsPrivateKey(content) ? newFileMode : 0o600;
-}
+import { newFileMode, newModeOf, requirePrivate } from "./secret-mode.ts";
 
 type Checks = Pick<FileResource, "check" | "wholeCheck">;
 
@@ -39,13 +32,18 @@ export async function checkFile(resource: FileResource, ctx: ResourceContext): P
   const wanted = await wantedRights(resource, ctx);
   return checkPath(ctx, resource.path, "present", (location) => {
     const current = location === null ? null : statusOfKind(location, "file");
+    requirePrivate(resource, wanted, current, () => Buffer.from(resource.content), ctx);
     const hasRights =
       current !== null && rightsDifferences(rightsFor(wanted, current, newFileMode), current).length === 0;
     if (location !== null && hasRights && holdsShortText(location, resource.content)) return ok;
     const content = Buffer.from(resource.content, "utf8");
     const most = Math.max(resourceLimits.contentBytes, content.length);
     const before = location === null || current === null ? null : readEntry(location, most);
-    const rights = rightsFor(wanted, before?.status ?? null, newModeOf(resource, content));
+    const rights = rightsFor(
+      wanted,
+      before?.status ?? null,
+      before === null ? newModeOf(resource, content, ctx) : newFileMode,
+    );
     const differences = fileDifferences(before, content, rights);
     if (differences.length === 0) return ok;
     requireSettableRights(resource.path, rights, before?.status ?? null);

@@ -3,10 +3,11 @@
  * Agents do this and not bolts, because only agents know all paths, and the catalog of a policy stays the same
  * for all releases.
  */
-import { resourceId, kindOf, type Resource } from "../../../../core/policy/resource.ts";
+import { isRightsOnly, resourceId, kindOf, type Resource } from "../../../../core/policy/resource.ts";
 import { foldersAbove } from "../../../../core/policy/subject.ts";
 import { accountsNeeded } from "../accounts/account-order.ts";
 import { neededFolderOf } from "../behaviors.ts";
+import { isSecretLine } from "./secret-mode.ts";
 
 type Entry = Extract<Resource, { readonly path: string }>;
 /** The ids of the resources that come before the one with this id. */
@@ -16,8 +17,8 @@ type Earlier = ReadonlyMap<string, Set<string>>;
  * Reorders the resources, whose given order must satisfy their relations (`dependsOn` and `notify`). Only a folder or
  * account that is needed moves ahead, with all that it needs itself. In a contradiction the relations win.
  */
-export function foldersFirst(resources: readonly Resource[]): readonly Resource[] {
-  const earlier = earlierOf(resources);
+export function foldersFirst(resources: readonly Resource[], isStrict = false): readonly Resource[] {
+  const earlier = earlierOf(resources, isStrict);
   const left = new Map(resources.map((resource) => [resourceId(resource), resource]));
   const ordered: Resource[] = [];
   for (const first of left.keys()) {
@@ -46,7 +47,7 @@ function nextOf(first: string, earlier: Earlier, left: ReadonlyMap<string, Resou
   return needed === undefined ? id : first;
 }
 
-function earlierOf(resources: readonly Resource[]): Earlier {
+function earlierOf(resources: readonly Resource[], isStrict: boolean): Earlier {
   const earlier = new Map(resources.map((one) => [resourceId(one), new Set(one.dependsOn)]));
   const add = (id: string, before: string): void => {
     if (id !== before) earlier.get(id)?.add(before);
@@ -57,6 +58,7 @@ function earlierOf(resources: readonly Resource[]): Earlier {
   const made = byPath(entries.filter((one) => one.ensure === "present" && kindOf(one).isFolder === true));
   const removed = byPath(entries.filter(({ kind, ensure }) => ensure === "absent" && kind === "directory"));
   const seeded = byPath(entries.filter((one) => one.kind === "file" && one.once === true));
+  const modes = byPath(isStrict ? entries.filter(isRightsOnly) : []);
   const mounts = new Map(
     resources.flatMap((one) => (one.kind === "mount" && one.ensure === "present" ? [[one.name, resourceId(one)]] : [])),
   );
@@ -64,6 +66,7 @@ function earlierOf(resources: readonly Resource[]): Earlier {
     const id = resourceId(one);
     // A line would make the file, which then never got its first content.
     if (one.kind === "line") add(id, seeded.get(one.path) ?? id);
+    if (one.kind === "line" && modes.has(one.path) && isSecretLine(one)) add(id, modes.get(one.path) ?? id);
     // The check of a link reads the file that it leads to.
     if (one.kind === "symlink" && one.check !== undefined && one.ensure === "present") {
       const target = neededFolderOf(one);

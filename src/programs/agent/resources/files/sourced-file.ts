@@ -14,7 +14,8 @@ import { checkPath, ok, type CheckResult, type ResourceContext } from "../contex
 import { contentDiff, contentSummary } from "./difference.ts";
 import { digestOfEntry, readEntry, statusOfKind } from "./entry.ts";
 import type { EntryLocation } from "./file-tree.ts";
-import { newFileMode, newModeOf, previewOf, writingOf } from "./file.ts";
+import { previewOf, writingOf } from "./file.ts";
+import { newFileMode, newModeOf, requirePrivate } from "./secret-mode.ts";
 import { modeText, requireSettableRights, rightsDifferences, rightsFor, wantedRights } from "./ownership.ts";
 import { isContentOf } from "./source-cache.ts";
 import { requireRoomAt } from "./room.ts";
@@ -41,12 +42,14 @@ export async function checkSourcedFile(
     let rights = rightsFor(wanted, found?.status ?? null, newFileMode);
     const others = found === null ? [] : rightsDifferences(rights, found.status);
     const isSame = found?.isSame === true;
+    const known = (): Uint8Array | null => (isSame ? ownContent(path, source, ctx) : heldContent(source, ctx));
+    if (source.size <= comparedBytes) requirePrivate(resource, wanted, found?.status ?? null, known, ctx);
     if (isSame && others.length === 0) return ok;
     requireSettableRights(path, rights, found?.status ?? null);
     let content = isSame || source.size > comparedBytes ? null : heldContent(source, ctx);
     // Only its bytes show whether a new file is a private key, which decides its mode.
     const isModeOpen = found === null && wanted.mode === null;
-    if (isModeOpen && content !== null) rights = { ...rights, mode: newModeOf(resource, content) };
+    if (isModeOpen && content !== null) rights = { ...rights, mode: newModeOf(resource, content, ctx) };
     const summary = (): string => {
       const caveat = isModeOpen && content === null ? " unless it holds a private key" : "";
       if (found === null) return `new file, ${countText(source.size, "byte")}, mode ${modeText(rights.mode)}${caveat}`;
@@ -56,7 +59,8 @@ export async function checkSourcedFile(
       content ??= (isSame ? ownContent(path, source, ctx) : null) ?? heldContent(source, ctx);
       if (content === null) requireRoomAt(resource, source.size, ctx);
       content ??= await sourcedContent(source, ctx);
-      if (isModeOpen) rights = { ...rights, mode: newModeOf(resource, content) };
+      requirePrivate(resource, wanted, found?.status ?? null, () => content, ctx);
+      if (isModeOpen) rights = { ...rights, mode: newModeOf(resource, content, ctx) };
       await writingOf(resource, { content, rights, diff: "" }, ctx).apply();
     };
     const diff = isSame ? "" : diffText(ctx.tree.shown(path), found, source, content);

@@ -10,7 +10,8 @@ import type { FileResource, SysctlResource } from "../../../../core/policy/resou
 import type { CheckResult, ResourceContext } from "../context.ts";
 import { checkDirectory } from "../files/directory.ts";
 import { MissingFolder } from "../files/file-tree.ts";
-import { checkAbsentFile, checkFile, newFileMode, writingOf } from "../files/file.ts";
+import { checkAbsentFile, checkFile, writingOf } from "../files/file.ts";
+import { newFileMode } from "../files/secret-mode.ts";
 import { isWritable, liveValue, plainValue, setLiveValue, type KernelSetting } from "./kernel-setting.ts";
 import { rivalOf } from "./sysctl-lines.ts";
 

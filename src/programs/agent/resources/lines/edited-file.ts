@@ -2,7 +2,8 @@
 import { ok, type CheckResult, type ResourceContext } from "../context.ts";
 import { contentDiff, contentSummary } from "../files/difference.ts";
 import { readEntry, statusOfKind } from "../files/entry.ts";
-import { newFileMode, writingOf } from "../files/file.ts";
+import { writingOf } from "../files/file.ts";
+import { newFileMode } from "../files/secret-mode.ts";
 import { requireSettableRights, rightsFor, unchangedRights } from "../files/ownership.ts";
 import { editedFileBytesMax, requireText } from "./line.ts";
 import { bytesWith, readLines, type TextLine } from "./text-lines.ts";

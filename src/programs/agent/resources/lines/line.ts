@@ -7,12 +7,13 @@ import { quoted } from "../../../../core/kernel/text.ts";
 import type { LineResource, Resource } from "../../../../core/policy/resource.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
 import { contentDiff, contentSummary } from "../files/difference.ts";
-import { readEntry, statusOf, statusOfKind } from "../files/entry.ts";
-import { newModeOf, writingOf } from "../files/file.ts";
-import { rightsOfNewFile } from "../files/file-rights.ts";
+import { readEntry, statusOf, statusOfKind, type Rights } from "../files/entry.ts";
+import { writingOf } from "../files/file.ts";
+import { isSecretLine, newFileMode, newModeOf, requirePrivate } from "../files/secret-mode.ts";
+import { rightsOfLine } from "../files/file-rights.ts";
 import { Settings } from "./line-continuation.ts";
 import { lineTests, partFor } from "./line-place.ts";
-import { unchangedRights, requireSettableRights, rightsFor } from "../files/ownership.ts";
+import { unchangedRights, requireSettableRights, rightsFor, type WantedRights } from "../files/ownership.ts";
 import { ok, checkPath, type CheckResult, type ResourceContext } from "../context.ts";
 import { bytesWith, inBytes, readLines, type TextLine } from "./text-lines.ts";
 import { patternFields } from "../../../../core/policy/kinds/files.ts";
@@ -29,10 +30,12 @@ export async function checkLine(resource: LineResource, ctx: ResourceContext): P
   const search = hasPattern ? new (await import("./line-search.ts")).LineSearch(resource) : null;
   if (resource.ifMissing === "skip" && checkPath(ctx, path, "absent", (at) => at && statusOf(at)) === null) return ok;
   const isNew = ensure === "present" && ctx.tree.within(path, statusOf) === null;
-  const wanted = isNew ? await rightsOfNewFile(resource, ctx) : unchangedRights;
+  const isSecret = ctx.isStrict && isSecretLine(resource);
+  const wanted = isNew || isSecret ? await rightsOfLine(resource, ctx) : unchangedRights;
   return checkPath<CheckResult>(ctx, path, ensure, (location) => {
     const current =
       location === null || statusOfKind(location, "file") === null ? null : readEntry(location, editedFileBytesMax);
+    if (isSecret) requirePrivate(resource, wanted, current?.status ?? null, () => Buffer.from(resource.line), ctx);
     if (current !== null) requireText(path, current.bytes);
     const before = current?.bytes ?? Buffer.alloc(0);
     search?.requireBounded(before.length);
@@ -40,12 +43,20 @@ export async function checkLine(resource: LineResource, ctx: ResourceContext): P
     const after = bytesWith(file, withLine(file.lines, resource, ctx.catalog, search));
     if (before.equals(after)) return ok;
     if (after.length > editedFileBytesMax) throw tooLarge(path);
-    const rights = rightsFor(wanted, current?.status ?? null, newModeOf(resource, after));
+    const rights =
+      current === null
+        ? rightsFor(wanted, null, newModeOf(resource, after, ctx))
+        : narrowed(rightsFor(unchangedRights, current.status, newFileMode), wanted);
     requireSettableRights(path, rights, current?.status ?? null);
     const summary = current === null ? "new file with the line" : contentSummary(before, after);
     const diff = contentDiff(ctx.tree.shown(path), current?.bytes ?? null, after);
     return { type: "differs", summary, ...writingOf(resource, { content: after, rights, diff }, ctx) };
   });
+}
+
+/** A relation may put a secret line before the `file` with its mode. Only that resource checks what a wider mode exposes. */
+function narrowed(rights: Rights, { mode }: WantedRights): Rights {
+  return mode === null ? rights : { ...rights, mode: rights.mode & mode };
 }
 
 /**

@@ -13,7 +13,7 @@ import { checkPath, hasEntry, ok, type CheckResult, type EntryChange, type Resou
 import { fetchedContent } from "../downloads/fetched-file.ts";
 import { contentDiff } from "../files/difference.ts";
 import { readEntry, removeEntry, statusOf, statusOfKind, writeEntry } from "../files/entry.ts";
-import { newFileMode } from "../files/file.ts";
+import { newFileMode } from "../files/secret-mode.ts";
 import { makeParents, parentRights } from "../files/parent-folders.ts";
 import { sourcedContent } from "../files/sourced-file.ts";
 import { isKeyringOf, isOwnKeyring, keyringOf } from "./apt-keyring.ts";
