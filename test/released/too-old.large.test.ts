@@ -56,7 +56,7 @@ async function expectRefused(ours: TrialServer, old: TrialServer): Promise<void>
   await old.end();
   await restart(ours, programs);
   stacksSaying(ours, "second");
-  await order(ours, "config publish --yes");
+  expect(await printed(ours, "config publish --yes")).toContain("ORDER_UNCONFIRMED");
   const oursHeld = await heldBy(ours);
   await restart(old, programsOf("4b9f905"));
   for (const server of [ours, old])
