@@ -20,73 +20,49 @@ import {
   type Lookup,
 } from "../../core/policy/conditions/truth.ts";
 import { laterFactVariables, factOfVariable, facts, isFactText, type FactType } from "../../core/policy/facts.ts";
-import { isSameSwitch } from "../../core/policy/variable-value.ts";
 import type { Complaint } from "../yaml/problem.ts";
 import { canHold } from "./condition-overlap.ts";
 import { familyAmong } from "../../core/policy/families.ts";
-import { propertiesOf, type Conditional } from "../../core/policy/conditions/selection.ts";
+import type { Conditional } from "../../core/policy/conditions/selection.ts";
 
-/** A mistake in a condition, at the character `at`. It stops the publish unless `isWarning` is set. */
+/** A mistake in a condition, at the character `at`. */
 export interface LintWarning extends Complaint {
   readonly at: number;
-  readonly isWarning?: true;
+  /** The condition can be decided all the same, so this is one of the `mistakes` of its crate. */
+  readonly isDecidable?: true;
 }
 
 /** What is wrong with a whole condition, whatever values its names have. */
 export function lintWhole(condition: Condition, owner: Conditional): readonly LintWarning[] {
-  const warn = (message: string): LintWarning[] => [{ message, at: 0, isWarning: true }];
+  const mistake = (message: string): LintWarning[] => [{ message, at: 0, isDecidable: true }];
   if (usesIn(condition).length === 0 && testsIn(condition).every(({ type }) => type !== "exists")) {
     const isSwitch = condition.type === "truth" && condition.left.type === "literal" && !condition.left.isQuoted;
-    return isSwitch ? [] : warn("This condition names no variable or fact; a name stands without quotes.");
+    return isSwitch ? [] : mistake("This condition names no variable or fact; a name stands without quotes.");
   }
   if (!canHold(condition, owner))
-    return warn("This condition never holds, whatever the values are, so no machine gets this.");
+    return mistake("This condition never holds, whatever the values are. Correct it, or write `when: false`.");
   if (canHold({ type: "not", inner: condition }, owner)) return [];
-  return warn("This condition always holds, whatever the values are; `and` and `or` may be mixed up.");
+  return mistake(
+    "This condition always holds, whatever the values are; `and` and `or` may be mixed up. Correct it, or take it out.",
+  );
 }
 
 /** What is wrong with one test, as far as the values of its names are known. */
 export function lintTest(test: Test, lookup: Lookup): readonly LintWarning[] {
   const ofKeys = leavesOf(test).flatMap((one) => (one.type === "name" ? lintKey(one.name, one.at, lookup) : []));
-  const lintWarnings = [...ofKeys, ...lintSides(test, lookup)];
-  const message = lintWarnings.length > 0 || lookup.edition === 2 ? undefined : partialVersionText(test, lookup);
-  return message === undefined ? lintWarnings : [{ message, at: test.left.at, isWarning: true }];
+  return [...ofKeys, ...lintSides(test, lookup)];
 }
-
-export const useEdition = "give the crate `edition: 2`";
 
 function lintKey(name: string, at: number, lookup: Lookup): LintWarning[] {
-  const warn = (message: string): LintWarning[] => [{ message, value: name, at, isWarning: true }];
+  const mistake = (message: string): LintWarning[] => [{ message, value: name, at, isDecidable: true }];
   const steps = name.split(".");
   if (steps.length === 1 || lookup.find(name) !== "") return [];
-  if (steps.includes("")) return warn("No key follows this dot, so the value is always empty; take the dot out.");
+  if (steps.includes("")) return mistake("No key follows this dot, so the value is always empty; take the dot out.");
   const owner = steps.slice(0, -1).join(".");
   const value = lookup.find(owner) ?? "";
-  if (steps.at(-1) === "size" && typeof value !== "string" && !Array.isArray(value) && !("size" in value))
-    return warn(`This map has no key size, so the value is empty; \`${owner}\` by itself tests whether it has keys.`);
-  if (lookup.edition === 2 || value === "" || !propertiesOf(value).some(([key]) => key === steps.at(-1))) return [];
-  return warn(
-    `This is always empty in a condition, unlike in a template. Test \`${owner}\` by itself, or ${useEdition}.`,
-  );
-}
-
-/**
- * The warning for a test whose result depends on whether version 9.4 counts as 9; undefined for any other test. The
- * releases of Debian and Amazon Linux have only one part, so their numbers get no warning.
- */
-export function partialVersionText(test: Test, lookup: Lookup): string | undefined {
-  if (!("right" in test)) return undefined;
-  const isTurned = typeOf(test.right) === "version";
-  const fact = isTurned ? test.right : test.left;
-  if (fact.type !== "name" || (isTurned ? [">", "<="] : ["<", ">="]).includes(test.type)) return undefined;
-  const short = { "envoy.release": /^(?:[3-9]|10|1[5-9]|2\d)$/u, "envoy.kernel": /^\d+(?:\.\d+){0,2}$/u }[fact.name];
-  const texts = membersOf(valueOf(isTurned ? test.left : test.right, lookup) ?? "").filter(
-    (one) => typeof one === "string",
-  );
-  const text = texts.find((one) => short?.test(one));
-  return (
-    text &&
-    `Here ${fact.name} ${text}.4 is above ${text}, while for --fact it equals ${text}. Compare with >= and <, or ${useEdition}.`
+  if (steps.at(-1) !== "size" || typeof value === "string" || Array.isArray(value) || "size" in value) return [];
+  return mistake(
+    `This map has no key size, so the value is empty. Test \`${owner}\` by itself for whether it has keys, or give it \`size: ""\`.`,
   );
 }
 
@@ -188,7 +164,7 @@ const neverHad: Readonly<Record<string, readonly [isWrong: (text: string) => boo
   "envoy.virtualization": [(text) => /[A-Z]/u.test(text), "is in small letters, such as kvm, or none"],
 };
 
-/** Like `neverHad`, but only worth a warning, since a system may call itself as it likes. */
+/** Like `neverHad`, but for values that a system could give itself. */
 const hardlyHad: typeof neverHad = {
   "envoy.system": [
     (text) => /^(?:red.?hat|alma|amazon|oracle|suse)$/u.test(text),
@@ -223,19 +199,11 @@ function lintValue(operand: Operand, text: string, at: number, lookup: Lookup): 
   const ofForm = fact === undefined || text === "" || isFactText(fact, text) ? undefined : forms[facts[fact].type];
   const why = text !== "" && isWrong?.(text) === true ? truth : ofForm;
   if (why !== undefined) return [{ message: `No machine has this value: ${name} ${why}.`, value: text, at }];
-  const own = lookup.find(name);
-  if (typeof own !== "string") return unlikelyValue(name, text, at);
-  return isSecond ? [] : lintSwitch(name, own, text, at);
+  return typeof lookup.find(name) === "string" ? [] : unlikelyValue(name, text, at);
 }
 
 function unlikelyValue(name: string, text: string, at: number): readonly LintWarning[] {
   const [isWrong, truth = ""] = hardlyHad[name] ?? [];
   if (isWrong?.(text) !== true) return [];
-  return [{ message: `No known system has the value ${text}: ${name} ${truth}.`, at, isWarning: true }];
-}
-
-function lintSwitch(name: string, own: string, text: string, at: number): readonly LintWarning[] {
-  if (own === text || !isSameSwitch(own, text)) return [];
-  const message = `${name} is ${own}, which does not equal ${text}; to test its truth, write \`${name}\` or \`not ${name}\`.`;
-  return [{ message, at, isWarning: true }];
+  return [{ message: `No known system has the value ${text}: ${name} ${truth}.`, at, isDecidable: true }];
 }

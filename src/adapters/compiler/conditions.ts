@@ -3,6 +3,7 @@
  * that has its crate. Its resource gets the variables that it uses as `whenValues`, each written `name={{ name }}`, so
  * that bolts fill in, measure and compare them like any other text. A "line" is an entry of envoys.vgo.
  */
+import { required } from "../../core/kernel/assert.ts";
 import { append, memoized } from "../../core/kernel/collections.ts";
 import {
   withJoinedPaths,
@@ -29,7 +30,9 @@ import type { Problem } from "../yaml/problem.ts";
 import { lintTest, lintWhole, type LintWarning } from "./condition-lint.ts";
 import { loadCrate, type LoadedCrate } from "./check.ts";
 import { meantVariable, unknownFact } from "./habits.ts";
+import { differenceInTest } from "./editions.ts";
 import { namesOfCondition } from "./entries.ts";
+import type { UnexpandedCrate } from "./expand.ts";
 import { laterFactVariables } from "../../core/policy/facts.ts";
 import { assertionOf } from "../../core/policy/assertion.ts";
 import { editionEntry, editionName, type Edition } from "../../core/policy/edition.ts";
@@ -41,9 +44,8 @@ interface ReadStacks {
   readonly lines: readonly { readonly line: PolicyLine }[];
   readonly crates: Map<string, LoadedCrate>;
   readonly made: ReadonlyMap<string, readonly { readonly entry: number; readonly factCase?: string }[]>;
-  readonly unexpanded: ReadonlyMap<string, { readonly edition: Edition }>;
+  readonly unexpanded: ReadonlyMap<string, UnexpandedCrate>;
   readonly unread: Set<string>;
-  readonly warnings: Problem[];
   readonly secrets: { readonly names: ReadonlySet<string> };
 }
 
@@ -53,7 +55,7 @@ const ofMachine: ReadonlySet<string> = new Set(envoyVariables);
 
 /** Replaces the crates that have conditions; those with problems move to `unread`. */
 export function resolveConditions(stacks: ReadStacks, sources: readonly SourceFile[]): Problem[] {
-  const { crates, unread, warnings } = stacks;
+  const { crates, unread } = stacks;
   const conditional = [...crates].filter(
     ([name, { crate }]) => hasConditions(crate.resources) || stacks.made.get(name)?.some((one) => "factCase" in one),
   );
@@ -67,34 +69,31 @@ export function resolveConditions(stacks: ReadStacks, sources: readonly SourceFi
     const tell = (resource: number, lintWarnings: readonly LintWarning[]): void => {
       const entry = stacks.made.get(name)?.[resource]?.entry ?? resource;
       for (const lintWarning of lintWarnings)
-        found.set(`${entry} ${lintWarning.at} ${lintWarning.isWarning}`, { ...lintWarning, resource });
+        found.set(`${entry} ${lintWarning.at} ${lintWarning.isDecidable}`, { ...lintWarning, resource });
     };
     const lines = linesOf.get(name) ?? [{ match: "", crates: [], variables: [] }];
     const known = new Set([loaded.crate, ...lines].flatMap(({ variables }) => variables.map(([one]) => one)));
     // A crate that no line has needs no values yet.
     const awaited = linesOf.has(name) ? [] : unknownIn(loaded.crate, known);
     for (const one of awaited) known.add(one);
-    const edition = stacks.unexpanded.get(name)?.edition ?? 1;
+    const { edition, namesEdition, mistakes } = required(stacks.unexpanded.get(name), "a crate was never read");
     const resources = loaded.crate.resources.map((resource, at) =>
       found.size < lintWarningsMax
         ? withConditionValues(resource, edition, known, stacks.secrets.names, (lintWarnings) => tell(at, lintWarnings))
         : resource,
     );
     const crate = { ...loaded.crate, resources };
-    const isRefused = (): boolean => [...found.values()].some(({ isWarning }) => isWarning === undefined);
-    if (!isRefused() && awaited.length === 0) checkValues(crate, lines, tell);
+    const isRefused = (): boolean => [...found.values()].some(({ isDecidable }) => isDecidable === undefined);
+    if (!isRefused() && awaited.length === 0) checkValues(crate, lines, namesEdition, tell);
     const whole = resources.map((resource, at) =>
       isRefused()
         ? resource
-        : withPublishedCondition(
-            resource,
-            stacks.made.get(name)?.[at]?.factCase,
-            stacks.secrets.names,
-            (lintWarnings) => tell(at, lintWarnings),
+        : withPublishedCondition(resource, stacks.made.get(name)?.[at]?.factCase, (lintWarnings) =>
+            tell(at, lintWarnings),
           ),
     );
     for (const lintWarning of [...found.values()].slice(0, lintWarningsMax))
-      (lintWarning.isWarning ? warnings : problems).push(place(loaded, lintWarning.resource, lintWarning));
+      (lintWarning.isDecidable ? mistakes : problems).push(place(loaded, lintWarning.resource, lintWarning));
     if (isRefused()) {
       crates.delete(name);
       unread.add(name);
@@ -157,25 +156,17 @@ function withConditionValues(
 function withPublishedCondition(
   resource: Resource,
   factCase: string | undefined,
-  secrets: ReadonlySet<string>,
   tell: (lintWarnings: readonly LintWarning[]) => void,
 ): Resource {
   const { when: own, whenValues = [editionEntry] } = resource;
   const asked = own !== undefined && assertionOf(resource) !== undefined ? `not (${own})` : own;
   const when = factCase === undefined || asked === undefined ? (factCase ?? asked) : `(${asked}) and ${factCase}`;
   if (when === undefined) return resource;
-  if (when.includes("envoy.hostname") && namesIn(JSON.stringify(resource)).some((one) => secrets.has(one)))
-    tell([{ message: sentText, at: Math.max(0, own?.indexOf("envoy.hostname") ?? 0), isWarning: true }]);
   if (when === own) return resource;
   const isTooLong = parseCondition(when) instanceof ConditionFault;
   const shorter = isTooLong && factCase !== undefined ? withNamesListed(factCase) : undefined;
   if (shorter !== undefined)
-    return withPublishedCondition(
-      { ...resource, whenValues: [...whenValues, shorter.entry] },
-      shorter.factCase,
-      secrets,
-      tell,
-    );
+    return withPublishedCondition({ ...resource, whenValues: [...whenValues, shorter.entry] }, shorter.factCase, tell);
   if (isTooLong)
     tell([
       { message: "These tests make too long a condition; use fewer keys, a template, or lines of envoys.vgo.", at: 0 },
@@ -202,9 +193,6 @@ function withNamesListed(factCase: string): Record<"factCase" | "entry", string>
 
 const assertedText = "An assertion is decided before the run, so it cannot ask for a path; use a `health` resource.";
 const secretText = "A condition cannot use a secret, since dry runs show its values; test a variable beside it.";
-const sentText =
-  "Every machine of a line is sent this resource with its secret, and decides this condition itself; to keep the " +
-  "secret from the others, give the machine a line of its own, and test a variable of that line.";
 
 const lintText = { 1: lintWith({}), 2: lintWith({ whenValues: [editionEntry] }) } as const;
 
@@ -226,6 +214,7 @@ function unknownName(name: string, at: number, known: ReadonlySet<string>): Lint
 function checkValues(
   crate: Crate,
   lines: readonly PolicyLine[],
+  namesEdition: boolean,
   tell: (at: number, lintWarnings: readonly LintWarning[]) => void,
 ): void {
   const tested = testedBy(crate);
@@ -236,16 +225,16 @@ function checkValues(
     return new Map(all.map((own) => [JSON.stringify(own), new Map(own)]));
   });
   const seen = new Set<string>();
-  for (const [at, { when = "", whenValues }] of crate.resources.entries()) {
-    const condition = whenValues === undefined ? null : parseCondition(when);
+  for (const [at, { when, whenValues = [] }] of crate.resources.entries()) {
+    const condition = when === undefined ? null : parseCondition(when);
     if (condition === null || condition instanceof ConditionFault) continue;
     seen.clear();
     for (const own of distinctIn(linesAt(at)).values()) {
-      const filled = whenValues?.map((entry) => fillText(entry, (name) => own.get(name) ?? defaults.get(name))) ?? [];
+      const filled = whenValues.map((entry) => fillText(entry, (name) => own.get(name) ?? defaults.get(name)));
       if (seen.size === seen.add(filled.join("\n")).size) continue;
       const lookup = lookupIn({ whenValues: filled });
       truthOf(condition, (test) => {
-        tell(at, lintTest(test, lookup));
+        tell(at, [...(namesEdition ? [] : differenceInTest(test, filled)), ...lintTest(test, lookup)]);
         return truthOfTest(test, lookup);
       });
     }
@@ -297,7 +286,7 @@ function placer(
   sources: readonly SourceFile[],
 ): (loaded: LoadedCrate, at: number, lintWarning: LintWarning) => Problem {
   const linesOf = memoized(({ text }: SourceFile) => splitLines(text));
-  return ({ crate, problemAt }, resource, { at, isWarning: _isWarning, ...complaint }) => {
+  return ({ crate, problemAt }, resource, { at, isDecidable: _isDecidable, ...complaint }) => {
     const problem = problemAt(["resources", resource, "when"], complaint);
     const source = sources.find(({ path }) => problem.file.endsWith(`/${path}`));
     const written = (source && linesOf(source)[problem.line - 1]?.slice(problem.column - 1)) ?? "";

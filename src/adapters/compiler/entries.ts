@@ -38,6 +38,7 @@ export interface WrittenCrate extends YamlFile<CrateFile> {
   /** Its resources, and then its assertions. */
   readonly entries: readonly Written[];
   readonly edition: Edition;
+  readonly namesEdition: boolean;
 }
 
 /** Parses and checks a crate's file. In `value.resources` of the result, an open entry or an assertion is undefined. */
@@ -59,7 +60,8 @@ export function readCrate(
     assertionEntry(message, { when: that, ...(each === undefined ? {} : { each }) }),
   );
   const value = { ...read.value, resources: [...read.value.resources, ...assertions.map(() => undefined)] };
-  return { ...read, value, edition, problemAt, entries: [...entries.filter(isMap), ...assertions] };
+  const namesEdition = isMap(plain) && "edition" in plain;
+  return { ...read, value, edition, namesEdition, problemAt, entries: [...entries.filter(isMap), ...assertions] };
 }
 
 interface Entries {

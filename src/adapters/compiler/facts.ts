@@ -53,7 +53,10 @@ function testsLaterFact({ when, whenValues = [] }: Resource): boolean {
 }
 
 /** The variables of these facts, and all variables that have a value which leads to one of them. */
-function namesOfFacts(facts: readonly string[], owners: readonly Pick<Crate, "variables">[]): ReadonlySet<string> {
+export function namesOfFacts(
+  facts: readonly string[],
+  owners: readonly Pick<Crate, "variables">[],
+): ReadonlySet<string> {
   const users = new Map<string, Set<string>>();
   for (const { variables } of owners) {
     for (const [name, value] of variables) {

@@ -11,16 +11,22 @@ export function readStacksFolder(folder: string, shownAs: string = folder): Stac
   return readFound(folder, shownAs, (files) => readStacks(files, shownAs, new StacksFiles(folder)));
 }
 
-/** The same with stand-ins for missing secrets, so not for a publish. `adapt` may replace files before they are read. */
+/**
+ * The same with stand-ins for missing secrets, so not for a publish. `ownLine` replaces files before they are read, to
+ * give one machine a line of its own.
+ */
 export function readCheckout(
   folder: string,
   shownAs: string,
   named: readonly string[],
-  adapt = (files: readonly SourceFile[]): readonly SourceFile[] => files,
+  ownLine?: (files: readonly SourceFile[]) => readonly SourceFile[],
 ): WithStandIns {
   const compile = (files: readonly SourceFile[]): StacksReadResult =>
-    readStacks(files, shownAs, new StacksFiles(folder));
-  return { standIns: [], ...readFound(folder, shownAs, (files) => readWithStandIns(adapt(files), compile, named)) };
+    readStacks(files, shownAs, new StacksFiles(folder), ownLine !== undefined);
+  return {
+    standIns: [],
+    ...readFound(folder, shownAs, (files) => readWithStandIns(ownLine?.(files) ?? files, compile, named)),
+  };
 }
 
 /** Whatever else `compile` returns is kept in the result. */

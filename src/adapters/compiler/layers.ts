@@ -48,9 +48,10 @@ type Choice = readonly string[];
 const combinationsMax = 20_000;
 const layersMax = 2_000;
 
+/** Values that would not reach their machines are added to `refusals`, since the lines are sound all the same. */
 export function linesOfEntries(
   entries: readonly Entry[],
-  warnings: Problem[],
+  refusals: Problem[],
 ): { lines: PlacedLine[]; problems: Problem[] } {
   const layers = entries.filter(({ layer }) => layer !== undefined);
   const values = valuesByName(layers);
@@ -72,14 +73,14 @@ export function linesOfEntries(
       if (characters > policyLimits.bytes) return { lines, problems: [problemOf(entry, ["match"], tooLarge)] };
       if (problems.length >= problemsMax) return { lines, problems };
     }
-    warnings.push(...lostValues(entry, lines.slice(start), entries));
+    refusals.push(...lostValues(entry, lines.slice(start), entries));
   }
-  if (layers.length > 0) warnings.push(...lateExceptions(lines));
+  if (layers.length > 0) refusals.push(...lateExceptions(lines));
   return { lines, problems };
 }
 
 /**
- * Warns of an entry with values for one machine that is never reached, because an earlier `match` with layers takes it.
+ * Finds an entry with values for one machine that is never reached, because an earlier `match` with layers takes it.
  */
 function lateExceptions(lines: readonly PlacedLine[]): Problem[] {
   const problems: Problem[] = [];
@@ -112,7 +113,7 @@ function isException(entry: Entry, [first]: readonly PlacedLine[], entries: read
     .some(({ match = "" }) => match.includes("{") && matchesText(match.replace(placeholder, "*"), sample));
 }
 
-/** Warns of a value that a layer overrides, unless it looks like a default: it is for many machines, and some get it. */
+/** Finds a value that a layer overrides, unless it looks like a default: it is for many machines, and some get it. */
 function lostValues(entry: Entry, lines: readonly PlacedLine[], entries: readonly Entry[]): Problem[] {
   if (entry.override_layers !== undefined || namesIn(entry).length === 0) return [];
   return Object.entries(valuesOf(entry)).flatMap(([name, value]) => {

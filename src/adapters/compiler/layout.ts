@@ -7,7 +7,7 @@ import { posix } from "node:path";
 import { closestWord } from "../../core/kernel/text.ts";
 import { filesFolder } from "../../core/policy/kinds/files.ts";
 import { planPath } from "../../core/policy/plan.ts";
-import { cratesFolder, linesPath, policyFolders } from "../../core/policy/validity.ts";
+import { cratesFolder, linesFolder, linesPath, policyFolders, variablesFolder } from "../../core/policy/validity.ts";
 
 export const layoutText =
   `A policy consists of ${linesPath}, ${planPath}, ${policyFolders.map((one) => `${one}/NAME.vgo`).join(", ")} ` +
@@ -43,6 +43,9 @@ const ordinaryNames = [
 ];
 const ordinaryFolders = /^(?:tests?|testdata|fixtures|examples?|docs?|vendor)$/iu;
 
+/** Without a file of these, a machine silently gets another line or a default. A missing crate or secret is refused. */
+const foldersWithFallback: readonly string[] = [linesFolder, variablesFolder];
+
 const isOrdinary = (name: string): boolean => ordinaryNames.some((names) => names.test(name));
 
 /**
@@ -66,7 +69,8 @@ export function misnamedFile(path: string, beside: readonly string[]): NearMiss 
   const meant = dir !== "" || atTop.includes(renamed) ? renamed : closestWord(renamed, atTop);
   if (meant === undefined || beside.includes(meant) || isOrdinary(base)) return null;
   const message = `Only files that end in .vgo are read. Rename this one to ${meant}, or move it away.`;
-  return { message, refuses: meant === renamed && wrongEndings.test(base.slice(stem.length)) };
+  const hasWrongEnding = meant === renamed && wrongEndings.test(base.slice(stem.length));
+  return { message, refuses: hasWrongEnding || foldersWithFallback.includes(dir) };
 }
 
 /**
@@ -79,5 +83,6 @@ export function misplacedFolder(path: string, beside: readonly string[], hasVgoF
   const meant = dir === "" ? closestWord(base, policyFolders) : dir;
   const place = meant === undefined ? `one of ${policyFolders.join("/, ")}` : meant;
   const message = `The .vgo files in this folder are not read. Move them to ${place}/, or move the folder away.`;
-  return { message, refuses: dir === "" && meant !== undefined && !beside.includes(meant) };
+  const isMisspelled = dir === "" && meant !== undefined && !beside.includes(meant);
+  return { message, refuses: isMisspelled || foldersWithFallback.includes(dir) };
 }

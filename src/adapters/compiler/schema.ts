@@ -81,7 +81,9 @@ function crateWith<Entry>(entry: z.ZodType<Entry>) {
         .min(1)
         .max(2)
         .default(1)
-        .describe("With 2, fields and values are Liquid, and tests have one meaning everywhere."),
+        .describe(
+          "With 2, fields and values are Liquid, and tests have one meaning everywhere. Required where 1 differs.",
+        ),
       assert: z
         .array(assertion)
         .max(policyLimits.variables)

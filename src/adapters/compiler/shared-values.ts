@@ -132,16 +132,19 @@ export class SharedValues {
   }
 
   /**
-   * Warns of shared variables that no crate uses, since a misspelled one leaves a default in force. Secrets have no
-   * defaults, and so need no warning.
+   * Returns the warnings of shared variables that no crate uses. A misspelled one leaves a default in force, and is
+   * added to `refusals`. Secrets have no defaults, and so need neither.
    */
-  unread(crates: ReadonlyMap<string, LoadedCrate>): Problem[] {
+  unread(crates: ReadonlyMap<string, LoadedCrate>, refusals: Problem[]): Problem[] {
     const known = new Set([...crates.values()].flatMap(({ variableNames }) => [...variableNames]));
     const unread = [...this.#values].filter(([name, { isSecret }]) => !isSecret && !known.has(name));
-    return unread.slice(0, problemsMax).map(([name, { problemAt }]) => {
+    return unread.slice(0, problemsMax).flatMap(([name, { problemAt }]) => {
       const meant = closestWord(name, [...known].slice(0, 2_000));
       const advice = meant === undefined ? "Correct its name" : `Write ${meant}`;
-      return problemAt([name], { message: `No crate reads this variable. ${advice}, or take it out.` });
+      const problem = problemAt([name], { message: `No crate reads this variable. ${advice}, or take it out.` });
+      if (meant === undefined || this.#values.has(meant)) return problem;
+      refusals.push(problem);
+      return [];
     });
   }
 

@@ -69,10 +69,12 @@ import { smallerPolicy } from "./sources.ts";
 import { dropUnread, linesOfEntries, withLayersNote, type Entry, type PlacedLine } from "./layers.ts";
 import type { Place } from "./values.ts";
 import { withAssertionsDecided } from "./assertions.ts";
-import { logicWarnings } from "./review/logic.ts";
+import { reviewSources } from "./review/logic.ts";
+import { idleLogic } from "./editions.ts";
+import { straySecrets } from "./stray-secrets.ts";
 import { unreadNames } from "./review/names.ts";
 import { fillText } from "../../core/policy/fill.ts";
-import { printedTestWarnings } from "./review/printed-tests.ts";
+import { printedTestProblems } from "./review/printed-tests.ts";
 import { withStrictMarked } from "./strict.ts";
 
 /** A policy as it is published. */
@@ -87,7 +89,14 @@ export interface StacksRead {
   /** For the warnings that need a server's answer (`fitWarnings`); absent without a plan. */
   readonly planFile?: PlanFile;
 }
-export type StacksReadResult = StacksRead | { readonly ok: false; readonly problems: readonly Problem[] };
+export type StacksReadResult =
+  | StacksRead
+  | {
+      readonly ok: false;
+      readonly problems: readonly Problem[];
+      /** What the files give if they have only mistakes of meaning. A version of an earlier release may be just that. */
+      readonly tolerated?: StacksRead;
+    };
 
 /** Each pair is a level, and a test of a value's size. A value that fails the test needs bolts of that level. */
 const valueLevels = [
@@ -136,16 +145,22 @@ interface ReadFiles {
   /** By the name of a crate, the crates that it requires. */
   readonly requires: Map<string, readonly string[]>;
   readonly warnings: Problem[];
+  /** Problems that stop a publish, but not the reading. */
+  readonly refusals: Problem[];
   /** False if a file of lines could not be parsed; lines and crates are then not checked together. */
   hasAllLines: boolean;
   planned?: { readonly plan: Plan; readonly file: PlanFile };
 }
 
-/** `shownAs`: the folder's name in problems. Files that hold neither lines nor a crate are problems. */
+/**
+ * `shownAs`: the folder's name in problems. Files that hold neither lines nor a crate are problems. A policy that
+ * `isForOneMachine` sends no secret to any other.
+ */
 export function readStacks(
   files: readonly SourceFile[],
   shownAs: string,
   stacksFiles: StacksFiles = new StacksFiles(null),
+  isForOneMachine: boolean = false,
 ): StacksReadResult {
   const problems = new Map<string, Problem>();
   const found: Findings = {
@@ -176,12 +191,10 @@ export function readStacks(
   const written = [...read.crates.values()].map((loaded) => withAssertionsDecided(loaded, read.lines, broken));
   found.add([...review.refusals, ...broken]);
   if (problems.size > 0) return refusal();
-  const remarks = [
-    ...logicWarnings(read, stacksFiles),
-    ...printedTestWarnings(read),
-    ...unreadNames(read, stacksFiles),
-    ...read.shared.unread(read.crates),
-  ];
+  reviewSources(read, stacksFiles);
+  const remarks = [...unreadNames(read, stacksFiles), ...read.shared.unread(read.crates, read.refusals)];
+  found.add([...read.refusals, ...idleLogic(read), ...printedTestProblems(read)]);
+  if (!isForOneMachine) found.add(straySecrets(read, stacksFiles));
   // Many lines and crates may share one value.
   const warnings = new Map([...read.warnings, ...review.warnings, ...remarks].map((one) => [JSON.stringify(one), one]));
   const crates = withStrictMarked(withValuesMarked(withFactsMarked(written, lines), lines), lines, stacksFiles);
@@ -194,11 +207,19 @@ export function readStacks(
     read.secrets.isEmpty ? leveled : asComposed(leveled, secretsLevel),
     isSplit || found.hasMerged,
   );
-  if (whole.bytes.length <= policyLimits.bytes)
-    return { ok: true, ...whole, ...planFile, factCases: factCasesOf(read), warnings: shown(warnings.values()) };
+  if (whole.bytes.length <= policyLimits.bytes) {
+    const rest = { ...planFile, factCases: factCasesOf(read), warnings: shown(warnings.values()) };
+    const compiled: StacksRead = { ok: true, ...whole, ...rest };
+    return problems.size === 0 ? compiled : { ok: false, problems: shown(problems.values()), tolerated: compiled };
+  }
   const size = `${whole.bytes.length} bytes; at most ${policyLimits.bytes} are published`;
   addProblem(linesPath, `All files together make a policy of ${size}. ${smallerPolicy}`);
   return refusal();
+}
+
+/** The result for files that are only compared, since they may be those of a version that is published already. */
+export function tolerantly(result: StacksReadResult): StacksReadResult {
+  return result.ok ? result : (result.tolerated ?? result);
 }
 
 export function caseKey(crate: string, resource: Resource): string {
@@ -252,6 +273,7 @@ function readFiles(
     shared: new SharedValues(),
     requires: new Map(),
     warnings: [],
+    refusals: [],
     hasAllLines: true,
   };
   const entries: Entry[] = [];
@@ -269,6 +291,8 @@ function readFiles(
         files.unexpanded.set(name, {
           entries: read.entries,
           edition: read.edition,
+          namesEdition: read.namesEdition,
+          mistakes: read.namesEdition && read.edition === 1 ? files.warnings : files.refusals,
           problemAt: read.problemAt,
           resources,
         });
@@ -295,7 +319,7 @@ function readFiles(
     }
   }
   if (!files.hasAllLines) return files;
-  const { lines, problems } = linesOfEntries(entries, files.warnings);
+  const { lines, problems } = linesOfEntries(entries, files.refusals);
   found.add(problems);
   return { ...files, lines, hasAllLines: problems.length === 0 };
 }

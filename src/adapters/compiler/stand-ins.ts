@@ -45,7 +45,7 @@ export function readWithStandIns(
   for (;;) {
     const text = [...uses.keys()].map((name) => `"${name}": ${standInValue(name)}\n`).join("");
     const result = read(text === "" ? files : [...files, { path: `${secretsFolder}/vigo-stand-ins.vgo`, text }]);
-    const problems = result.ok ? [] : result.problems;
+    const problems = result.ok || result.tolerated !== undefined ? [] : result.problems;
     const misused = [...uses].filter(([name, use]) => mayInfer && problems.some((one) => isAbout(one, name, use)));
     for (const [name] of misused) if (uses.delete(name)) rejected.add(name);
     const before = uses.size;

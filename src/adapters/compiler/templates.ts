@@ -7,6 +7,7 @@
  * records both. A template whose output depends on them ("exact" rendering) also gets the notations of its variables,
  * in the same way. A "line" is an entry of envoys.vgo, which may override a crate's variables.
  */
+import { required } from "../../core/kernel/assert.ts";
 import { append } from "../../core/kernel/collections.ts";
 import { linesGetting } from "../../core/policy/expansion.ts";
 import { factVariables } from "../../core/policy/facts.ts";
@@ -26,15 +27,15 @@ import { restOfTag, Template, TemplateFault, type Place } from "../template/temp
 import { variableOf } from "../template/template-values.ts";
 import { createProblem, type Complaint, type Problem } from "../yaml/problem.ts";
 import { loadCrate, problemsMax, type LoadedCrate } from "./check.ts";
-import type { MadeFrom } from "./expand.ts";
+import type { MadeFrom, UnexpandedCrate } from "./expand.ts";
 import { meantVariable, unknownFact } from "./habits.ts";
 import { plainly, type StacksNotations } from "./notations.ts";
 import { variablesOf } from "./schema.ts";
 import { Trials, type Audience, type Verdict } from "./trials.ts";
 import { isOfMachine, sharedAdvice, type Packed } from "./values.ts";
 import { linesWanting } from "./conditions.ts";
-import { editionName, type Edition } from "../../core/policy/edition.ts";
-import { lintTemplate } from "./template-lint.ts";
+import { editionName } from "../../core/policy/edition.ts";
+import { differencesInTags, nameEdition } from "./editions.ts";
 import { printedTests } from "./review/printed-tests.ts";
 import { splitLines } from "../../core/kernel/text.ts";
 
@@ -62,7 +63,7 @@ interface ReadStacks {
   readonly lines: { readonly line: PolicyLine }[];
   readonly crates: Map<string, LoadedCrate>;
   readonly made: ReadonlyMap<string, readonly MadeFrom[]>;
-  readonly unexpanded: ReadonlyMap<string, { readonly edition: Edition }>;
+  readonly unexpanded: ReadonlyMap<string, UnexpandedCrate>;
   readonly unread: Set<string>;
   readonly warnings: Problem[];
 }
@@ -83,7 +84,7 @@ export function resolveTemplates(
       loaded,
       made.get(name) ?? [],
       texts.get(`${cratesFolder}/${name}.vgo`) ?? "",
-      unexpanded.get(name)?.edition ?? 1,
+      required(unexpanded.get(name), "a crate was never read"),
     );
     if (crate === null) {
       crates.delete(name);
@@ -118,7 +119,7 @@ class StacksTemplates {
   }
 
   /** The crate as it is published; null when it has problems. `yaml`: the text of its file. */
-  resolve(loaded: LoadedCrate, made: readonly MadeFrom[], yaml: string, edition: Edition): Crate | null {
+  resolve(loaded: LoadedCrate, made: readonly MadeFrom[], yaml: string, unexpanded: UnexpandedCrate): Crate | null {
     const { crate } = loaded;
     if (!crate.resources.some(isTemplate)) return crate;
     const before = this.problems.length;
@@ -137,7 +138,7 @@ class StacksTemplates {
       const [first] = instances;
       if (first === undefined || this.problems.length >= problemsMax) continue;
       const written = writtenOf(first, made[first.at]?.prelude ?? "", loaded, yaml);
-      const complete = this.#check(written, crate, instances, edition);
+      const complete = this.#check(written, crate, instances, unexpanded);
       for (const instance of instances) resources[instance.at] = complete(instance);
     }
     return this.problems.length > before ? null : { ...this.withNotations(crate), resources };
@@ -151,7 +152,7 @@ class StacksTemplates {
     { text, prelude, problemAt }: Written,
     crate: Crate,
     instances: readonly Instance[],
-    edition: Edition,
+    { edition, namesEdition, mistakes }: UnexpandedCrate,
   ): (one: Instance) => FileResource {
     const lines = [...new Set([...new Set(instances.map((one) => one.lines))].flat())];
     const bound = new Set(instances.flatMap((one) => [...one.bound.keys()]));
@@ -180,13 +181,10 @@ class StacksTemplates {
         ...[crate, ...lines].flatMap(({ variables }) => variables.filter(([name]) => names.includes(name))),
         ...instances.flatMap((one) => [...one.bound].map(([name, { value }]) => [name, value] as const)),
       ];
-      for (const { message, ...place } of edition === 1 ? lintTemplate(text, given) : [])
-        this.warnings.push(problemAt(place, { message }));
-      for (const { message, ...place } of printedTests(
-        text.replace(prelude, (all) => all.replace(/./gu, " ")),
-        given,
-      ))
-        this.warnings.push(problemAt(place, { message }));
+      const differences = namesEdition ? [] : differencesInTags(text, uses);
+      const own = text.replace(prelude, (all) => all.replace(/./gu, " "));
+      for (const { message, ...place } of [...differences, ...printedTests(own, given)])
+        mistakes.push(problemAt(place, { message }));
       const content = escapeBraces(text);
       const resolved = (one: Instance): FileResource => ({
         ...one.file,
@@ -196,8 +194,9 @@ class StacksTemplates {
       });
       if (unknown.length > 0) return resolved;
       const audiences = instances.map((one) => ({ ...one, lines: linesWanting(one.file, crate, one.lines) }));
-      const verdict = this.#trials.judge(text, names, crate, audiences);
+      const verdict = this.#trials.judge(text, names, crate, audiences, !namesEdition && differences.length === 0);
       this.warnings.push(...warningsOf(verdict, problemAt));
+      mistakes.push(...mistakesOf(verdict, problemAt));
       if (!verdict.isExact) return resolved;
       const isPassed = (name: string): boolean => instances.some((one) => !one.bound.has(name));
       const passed = names.map((name) => (isPassed(name) ? this.#notationOf(name, crate, lines) : ""));
@@ -243,19 +242,23 @@ class StacksTemplates {
   }
 }
 
-function warningsOf({ warning, quoted }: Verdict, problemAt: Written["problemAt"]): Problem[] {
-  const warnings: Problem[] = [];
-  if (warning !== null) {
-    const message = `This template fails on a machine that comes to this place, and its file stays: ${warning.message}.`;
-    warnings.push(problemAt(warning.place, { message }));
-  }
-  if (quoted !== null) {
-    const message =
-      "The filter json writes this value in quotes, since as a number or truth it would not stay as it was written. " +
-      "Put it in quotes if a text is meant; else write it as 1.5 or true are written, or print it without json.";
-    warnings.push(problemAt({ line: 1, column: 1 }, { message, value: quoted }));
-  }
-  return warnings;
+function warningsOf({ warning }: Verdict, problemAt: Written["problemAt"]): Problem[] {
+  if (warning === null) return [];
+  const message = `This template fails on a machine that comes to this place, and its file stays: ${warning.message}.`;
+  return [problemAt(warning.place, { message })];
+}
+
+function mistakesOf({ quoted, differsAt }: Verdict, problemAt: Written["problemAt"]): Problem[] {
+  const ofJson =
+    "The filter json writes this value in quotes, since as a number or truth it would not stay as it was written. " +
+    "Put it in quotes if a text is meant; else write it as 1.5 or true are written, or print it without json.";
+  const ofEditions =
+    `From line ${differsAt} of its output on, this template gives something else in edition 2, where yes equals ` +
+    `true and versions are compared part by part. ${nameEdition}`;
+  return [
+    ...(quoted === null ? [] : [{ message: ofJson, value: quoted }]),
+    ...(differsAt === null ? [] : [{ message: ofEditions }]),
+  ].map((complaint) => problemAt({ line: 1, column: 1 }, complaint));
 }
 
 function has({ variables }: Crate | PolicyLine, name: string): boolean {

@@ -14,7 +14,7 @@ import { secretsOf } from "../../core/policy/secrets.ts";
 import { linesFolder, linesPath } from "../../core/policy/validity.ts";
 import { originOfSecret } from "../../core/policy/crate-notes.ts";
 import { unescapeBraces } from "../../core/policy/fill.ts";
-import type { StacksRead } from "../../adapters/compiler/stacks.ts";
+import { tolerantly, type StacksRead } from "../../adapters/compiler/stacks.ts";
 
 export interface FolderPolicy {
   /** Absolute. */
@@ -26,15 +26,24 @@ export interface FolderPolicy {
   readonly warnings: readonly string[];
 }
 
-/** Throws `Refused`, with each problem among its details. */
-export function readFolderPolicy(shown: string, workingFolder: string, flags: FolderFlags): FolderPolicy {
+/** Throws `Refused`, with each problem among its details. A folder that `isBase` is only compared with. */
+export function readFolderPolicy(
+  shown: string,
+  workingFolder: string,
+  flags: FolderFlags,
+  isBase: boolean = false,
+): FolderPolicy {
   const folder = resolve(workingFolder, shown);
   const line = typedLine(flags);
   const isOfFleet = ({ path }: SourceFile): boolean =>
     [linesPath, planPath, linesFolder].includes(path.split("/")[0] ?? "");
-  const read = readCheckout(folder, shown, flags.standIn ?? [], (files) =>
-    line === null ? files : [...files.filter((file) => !isOfFleet(file)), line],
+  const { standIns, ...checked } = readCheckout(
+    folder,
+    shown,
+    flags.standIn ?? [],
+    line === null ? undefined : (files) => [...files.filter((file) => !isOfFleet(file)), line],
   );
+  const read = isBase ? tolerantly(checked) : checked;
   const placed = (text: string): string =>
     line === null ? text : text.replaceAll(/\S*\/envoys\.vgo(?::\d+)+/gu, "(--crate and --var)");
   if (!read.ok) {
@@ -45,8 +54,8 @@ export function readFolderPolicy(shown: string, workingFolder: string, flags: Fo
     folder,
     live: new LivePolicy(read.policy, 0, ""),
     factCases: read.factCases,
-    standIns: read.standIns.map(({ name }) => name),
-    warnings: [...read.warnings, ...read.standIns.map(({ warning }) => warning)].map(warningText).map(placed),
+    standIns: standIns.map(({ name }) => name),
+    warnings: [...read.warnings, ...standIns.map(({ warning }) => warning)].map(warningText).map(placed),
   };
 }
 

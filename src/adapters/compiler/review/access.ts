@@ -18,10 +18,11 @@ const keys: Reviewer = {
 function keyRemarks(line: string, at: number): readonly Remark[] {
   const field = ["authorized_keys", at];
   const key = readKey(line.trim());
-  // The schema refuses a malformed key, so this one came from a variable. That is only a warning, because the value may
-  // be a crate's placeholder that no machine gets.
-  if (key === null)
-    return line.includes("{{") ? [] : [{ field, message: `With its variables filled in, this is no key. ${keyForm}` }];
+  // The schema refuses a malformed key, so this one came from a variable.
+  if (key === null) {
+    const message = `With its variables filled in, this is no key. ${keyForm}`;
+    return line.includes("{{") ? [] : [{ field, message, isMistake: true }];
+  }
   return [optionsFault(key), typeFault(key)].flatMap((fault): readonly Remark[] => {
     if (fault === null) return [];
     const message = `This key ${fault.isCertain ? "would" : "may"} let nobody in. ${fault.message}`;
@@ -29,17 +30,16 @@ function keyRemarks(line: string, at: number): readonly Remark[] {
   });
 }
 
-/**
- * Reviews the keys in authorized_keys files that the policy writes. It only warns, because a file that was copied from
- * a machine may have had dead lines for years.
- */
+/** Reviews the keys in authorized_keys files that the policy writes. */
 const keyFiles: Reviewer = {
   concerns: (written) => !isAbsent(written) && /\/authorized_keys2?$/u.test(pathOf(written) ?? ""),
   review: (resource) => {
     const [field, text] =
       resource.kind === "file" ? ["content", resource.content] : ["line", "line" in resource ? resource.line : ""];
     const lines = text.split("\n").filter((line) => readKey(line.trim()) !== null);
-    return lines.flatMap(keyRemarks).map(({ message }) => ({ field: [field], message }));
+    return lines
+      .flatMap(keyRemarks)
+      .map(({ message, refuses = false }) => ({ field: [field], message, isMistake: refuses }));
   },
 };
 
@@ -98,8 +98,8 @@ const readFolders: readonly ReadFolder[] = [
 ];
 
 /**
- * Finds files that the program which reads their folder would ignore. It only warns, because another file may include
- * such a file by name, and a note may lie there on purpose.
+ * Finds files that the program which reads their folder would ignore. A name is only warned of, because another file
+ * may include such a file by name, and a note may lie there on purpose.
  */
 const unreadFiles: Reviewer = {
   concerns: (written) =>
@@ -132,6 +132,7 @@ function rightsRemarks(resource: Resource, { reader, unsafeBits }: ReadFolder): 
         field: ["owner"],
         message: `${reader} ignores a file that is not root's; write \`owner: root\`.`,
         value: owner,
+        isMistake: true,
       },
     ];
   }
@@ -141,6 +142,7 @@ function rightsRemarks(resource: Resource, { reader, unsafeBits }: ReadFolder): 
       field: ["mode"],
       message: `${reader} ignores a file that others can write; let only root write it.`,
       value: mode,
+      isMistake: true,
     },
   ];
 }

@@ -1,4 +1,4 @@
-/** Reviews regular expressions and the escapes in lines and contents, and warns of an expression in a field that takes plain words. */
+/** Reviews regular expressions and the escapes in lines and contents, and finds an expression in a field that takes plain words. */
 import { keyOf, type LineResource, type Resource } from "../../../core/policy/resource.ts";
 import type { Remark, Reviewer } from "./reviewer.ts";
 import { patternFields } from "../../../core/policy/kinds/files.ts";
@@ -19,7 +19,7 @@ function expressionRemarks(resource: Resource): Remark[] {
   if (resource.kind !== "line") return [];
   return keys.flatMap((key) => {
     const start = resource[key] ?? "";
-    return expression.test(start) && !resource.line.startsWith(start) ? { message, field: [key] } : [];
+    return expression.test(start) && !resource.line.startsWith(start) ? { message, field: [key], isMistake: true } : [];
   });
 }
 
@@ -68,7 +68,7 @@ function hasBareBreak(text: string): boolean {
     .includes("\\n");
 }
 
-/** The warnings of escapes that would stay in a line as text. They quote nothing, since the line may have a secret. */
+/** The messages about escapes that would stay in a line as text. They quote nothing, since the line may have a secret. */
 function escapeMessages({ line, regexp, backrefs }: LineResource): string[] {
   const text = line.replaceAll("\\\\", "");
   if (backrefs === true)
@@ -85,14 +85,14 @@ function escapeMessages({ line, regexp, backrefs }: LineResource): string[] {
 }
 
 /**
- * Warns of `\n` in a content of one line. The author of several lines knows how to break them, and in /etc/issue `\n`
+ * Finds `\n` in a content of one line. The author of several lines knows how to break them, and in /etc/issue `\n`
  * stands for the hostname.
  */
 export const contentEscapeReviewer: Reviewer = {
   concerns: (written) => written.kind === "file" && written.content.includes("\\n") && written.path !== "/etc/issue",
   review: (_, { entry: { content, template } }) =>
     typeof content === "string" && template === undefined && !content.includes("\n") && hasBareBreak(content)
-      ? [{ message: strayContent, field: ["content"] }]
+      ? [{ message: strayContent, field: ["content"], isMistake: true }]
       : [],
 };
 
@@ -101,5 +101,5 @@ export const escapeReviewer: Reviewer = {
   review: (resource, { entry }) =>
     resource.kind !== "line" || entry["backrefs"] === false
       ? []
-      : escapeMessages(resource).map((text) => ({ message: text, field: ["line"] })),
+      : escapeMessages(resource).map((text) => ({ message: text, field: ["line"], isMistake: true })),
 };

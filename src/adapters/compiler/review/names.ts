@@ -1,4 +1,7 @@
-/** Warns of names that nothing reads: variables of a crate, and keys of the items of `each`. */
+/**
+ * Finds names that nothing reads: variables of a crate, and keys of the items of `each`. Such a name is a mistake if it
+ * was meant for a place that now gets a default, and is otherwise only warned of.
+ */
 import { memoized } from "../../../core/kernel/collections.ts";
 import { closestWord, textsOf } from "../../../core/kernel/text.ts";
 import { isMadeName, noteOf } from "../../../core/policy/crate-notes.ts";
@@ -36,6 +39,7 @@ function codeIn(texts: readonly string[]): string {
   return texts.flatMap((text) => text.match(/\{[{%][^{}]*/gu) ?? []).join("}\n") + "}";
 }
 
+/** Returns the warnings, and adds to the `mistakes` of each crate. */
 export function unreadNames(stacks: ReadStacks, files: StacksFiles): Problem[] {
   const ofEntries = new Map<Written, Reader>();
   const readers: Reader[] = [];
@@ -57,12 +61,16 @@ export function unreadNames(stacks: ReadStacks, files: StacksFiles): Problem[] {
   }
   const all = [...readers, ...ofEntries.values()];
   return [...stacks.crates].flatMap(([name, loaded]) => {
-    const { entries = [], problemAt = loaded.problemAt } = stacks.unexpanded.get(name) ?? {};
+    const { entries = [], problemAt = loaded.problemAt, mistakes = [] } = stacks.unexpanded.get(name) ?? {};
     const ofKeys = entries.flatMap((entry, at) => {
       const keys = stacks.itemKeys.get(entry);
       if (keys === undefined || keys.size === 0) return [];
       const code = [ofEntries.get(entry)?.code, ...readersOfItems(entry, all).map((one) => one.code)].join("\n");
-      return unreadKeys(keys, code).map((message) => problemAt(["resources", at, "each"], { message }));
+      return unreadKeys(keys, code).flatMap(({ message, isMistake }) => {
+        const problem = problemAt(["resources", at, "each"], { message });
+        if (isMistake) mistakes.push(problem);
+        return isMistake ? [] : problem;
+      });
     });
     return [
       ...ofKeys,
@@ -86,16 +94,18 @@ function unreadVariables(
   return crate.variables
     .filter(([name]) => !isMadeName(name) && !read.has(name) && !readers.some((one) => namesOf(one).has(name)))
     .slice(0, warningsMax)
-    .map(([name]) => {
+    .flatMap(([name]) => {
       const other = stacks.requires.get(crate.name)?.find((one) => stacks.crates.get(one)?.variableNames.has(name));
       const advice =
         other === undefined
           ? "Correct its name, or take it out."
           : `It does not reach the crate ${other}; set it in envoys.vgo or variables/.`;
       const section = stacks.secrets.names.has(name) ? "secrets" : "variables";
-      return problemAt([section, name], {
+      const problem = problemAt([section, name], {
         message: `Nothing in this crate reads this ${section.slice(0, -1)}. ${advice}`,
       });
+      if (other !== undefined) stacks.unexpanded.get(crate.name)?.mistakes.push(problem);
+      return other === undefined ? problem : [];
     });
 }
 
@@ -114,7 +124,7 @@ function readersOfItems({ each }: Written, all: readonly Reader[]): Reader[] {
   return [...found];
 }
 
-function unreadKeys(keys: ReadonlyMap<string, Place>, code: string): string[] {
+function unreadKeys(keys: ReadonlyMap<string, Place>, code: string): { message: string; isMistake: boolean }[] {
   const takesWhole = /\bitem(?:\.value)?\s*(?:[|}%-]|\[[^"'])|[:,]\s*item\b(?!\.)|\|\s*(?:json|yaml)\b/u.test(code);
   const isRead = (key: string): boolean =>
     new RegExp(`[."']${key.replace(/[^\w\s-]/gu, ".")}(?![\\w-])`, "u").test(code);
@@ -125,6 +135,7 @@ function unreadKeys(keys: ReadonlyMap<string, Place>, code: string): string[] {
     .map(([key, place]) => {
       const meant = key === "state" && read.includes("ensure") ? "ensure" : closestWord(key, read);
       const advice = meant === undefined ? `Use it as item.${key}` : `The crate reads ${meant}; make the two agree`;
-      return `Nothing reads the key ${key} of the item at ${place()}, so it has no effect. ${advice}, or take it out.`;
+      const message = `Nothing reads the key ${key} of the item at ${place()}, so it has no effect. ${advice}, or take it out.`;
+      return { message, isMistake: meant !== undefined };
     });
 }

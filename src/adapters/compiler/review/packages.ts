@@ -1,4 +1,4 @@
-/** Refuses a `version` that no package can have, such as `latest` or `1.22.*`, and warns of unknown architectures. */
+/** Refuses a `version` that no package can have, such as `latest` or `1.22.*`, and unknown architectures. */
 import type { Reviewer } from "./reviewer.ts";
 import { debianArchitecture } from "../../../core/policy/kinds/apt-repository.ts";
 
@@ -26,6 +26,8 @@ export const architectureReviewer: Reviewer = {
       "Debian has no architecture of this name. Write amd64 for x64 and x86_64, and arm64 for aarch64, or leave `architectures` out.";
     return all
       .flatMap((words) => (words.includes("{{") ? [] : words.split(" ")))
-      .flatMap((value) => (debianArchitecture.test(value) ? [] : { field: ["architectures"], message, value }));
+      .flatMap((value) =>
+        debianArchitecture.test(value) ? [] : { field: ["architectures"], message, value, isMistake: true },
+      );
   },
 };

@@ -1,5 +1,5 @@
 /**
- * Warns of `{{ a or b }}`, which gives one of the two values in Jinja, but true or false in Liquid. There is no warning
+ * Finds `{{ a or b }}`, which gives one of the two values in Jinja, but true or false in Liquid. That is no mistake
  * if all operands are booleans, because the result is then the same.
  */
 import { memoizedByText } from "../../../core/kernel/collections.ts";
@@ -82,7 +82,7 @@ function isPrinted(name: string, code: string): boolean {
 }
 
 /** Finds such places in the fields and variables of crates. Templates are searched where they are checked. */
-export function printedTestWarnings({ lines, crates, unexpanded, secrets }: ReadStacks): Problem[] {
+export function printedTestProblems({ lines, crates, unexpanded, secrets }: ReadStacks): Problem[] {
   return [...unexpanded].flatMap(([name, { entries, edition, problemAt }]) => {
     const loaded = crates.get(name);
     if (loaded === undefined || edition === 1) return [];

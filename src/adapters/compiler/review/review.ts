@@ -49,6 +49,8 @@ export function reviewStacks(
   const refusals = new Map<string, Problem>();
   const warnings = new Map<string, Problem>();
   for (const [name, loaded] of crates) {
+    // The values of a crate that no line has may be placeholders.
+    const mistakes = linesByCrate.has(name) ? new Map<string, Problem>() : warnings;
     const ofCrate = new Map(loaded.crate.variables);
     const linesOf = linesGetting(loaded.crate, linesByCrate.get(name) ?? [{ match: "", crates: [], variables: [] }]);
     for (const [at, written] of loaded.crate.resources.entries()) {
@@ -59,10 +61,13 @@ export function reviewStacks(
       for (const resource of variants) {
         if (isWanted(resource) === false) continue;
         const remarks = concerned.flatMap((reviewer) => reviewer.review(resource, { written, entry, files }));
-        for (const { refuses, field = [], ...complaint } of remarks)
-          addOnce(refuses === true ? refusals : warnings, loaded, ["resources", at, ...field], complaint);
+        for (const { refuses, isMistake, field = [], ...complaint } of remarks) {
+          const found = refuses === true ? refusals : isMistake === true ? mistakes : warnings;
+          addOnce(found, loaded, ["resources", at, ...field], complaint);
+        }
       }
     }
+    if (mistakes !== warnings) unexpanded.get(name)?.mistakes.push(...mistakes.values());
   }
   return { refusals: [...refusals.values()], warnings: [...warnings.values()] };
 }

@@ -5,6 +5,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { readStacksFolder } from "../../../adapters/compiler/folder.ts";
+import { tolerantly } from "../../../adapters/compiler/stacks.ts";
 import { keyFingerprint } from "../../../adapters/os/authorized-key.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { sshFields } from "../../../core/authors/ssh-signature.ts";
@@ -125,7 +126,7 @@ function requireKnownPolicy(session: Session, { policy, position }: Fetched, { s
     known?.isOn === true &&
     ["same", "newer"].includes(relationOf(position, known));
   if (isSigned || policy.lines.length === 0) return;
-  const own = readStacksFolder(ownStacks(session, stacks).folder);
+  const own = tolerantly(readStacksFolder(ownStacks(session, stacks).folder));
   if (own.ok && bodyDigest(own.policy) === bodyDigest(policy)) return;
   const message = "The live policy that the bolt sent cannot be verified, so you must review it before signing.";
   const next =
@@ -161,7 +162,7 @@ async function noteEffects(
   { behind }: Published,
   { stacks }: InitOptions,
 ): Promise<void> {
-  const own = readStacksFolder(ownStacks(session, stacks).folder);
+  const own = tolerantly(readStacksFolder(ownStacks(session, stacks).folder));
   const signed = `Version ${live.version} is signed as this bolt serves it`;
   if (live.tree === "") session.note("Nothing was published yet, so the first release gives no machine anything.");
   else if (!own.ok) session.note(`${signed}; to read it first: vigocli config pull --stacks stacks`);

@@ -3,6 +3,7 @@
  * in an old version, or in a proposal), checks it, and passes it to release.ts.
  */
 import { readStacksFolder } from "../../../adapters/compiler/folder.ts";
+import { tolerantly } from "../../../adapters/compiler/stacks.ts";
 import { stacksReader } from "../../../adapters/compiler/pull.ts";
 import { withWarnings } from "../../../adapters/compiler/rollout.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
@@ -163,7 +164,7 @@ function requireVouched(
   comparesWithStacks: boolean,
 ): void {
   const { version, policy, position } = sent;
-  const own = comparesWithStacks ? readStacksFolder(ownStacks(session, options.stacks).folder) : null;
+  const own = comparesWithStacks ? tolerantly(readStacksFolder(ownStacks(session, options.stacks).folder)) : null;
   const isOwn = own?.ok === true && bodyDigest(own.policy) === bodyDigest(policy);
   const when = position === null || position.number === 0 ? "" : ` at ${wallText(position.number)}`;
   const who = signers.length === 0 ? "none of the current authors" : `${signers.join(" and ")}${when}`;

@@ -99,7 +99,7 @@ export async function showRender(session: Session, flags: RenderFlags, typedName
 /** The older folder. Its own warnings are dropped, since the author can no longer act on them. */
 function readBase(shown: string, workingFolder: string, flags: RenderFlags): FolderPolicy {
   try {
-    return { ...readFolderPolicy(shown, workingFolder, flags), warnings: [] };
+    return { ...readFolderPolicy(shown, workingFolder, flags, true), warnings: [] };
   } catch (caught) {
     if (!(caught instanceof Refused) || flags.allowInvalidBase !== true) throw caught;
     const { details, message } = caught.refusal;

@@ -30,7 +30,8 @@ const variables =
   "variables: {tls: yes, off: 'no', port: 8080, ratio: 0.5, py: 3.10, role: web, none: [], roles: [web, db], " +
   "db: {port: 5432}, a.b: 1, own: '{{ envoy.release }}', size: 8G}\nsecrets: {pw: hunter2hunter2}\n";
 /** The condition begins in line 5, column 11. */
-const withCondition = (when: string): Texts => app(`${variables}resources:\n  - directory: /a\n    when: ${when}\n`);
+const withCondition = (when: string): Texts =>
+  app(`${variables}resources:\n  - directory: /a\n    when: ${when}\nedition: 1\n`);
 
 describe("the meaning of a condition", () => {
   test.each<[string, boolean, Partial<Facts>?]>([
@@ -104,8 +105,8 @@ describe("a publish", () => {
     ["envoy.processors > 4 and envoy.processors < 5", "never holds"],
     ['role != "a" or role != "b"', "always holds"],
     [`'"envoy.system" == "debian"'`, "names no variable"],
-    ["tls == true", "to test its truth"],
-  ])("warns of %s", (when, words) => {
+    ['envoy.system == "redhat"', "No known system"],
+  ])("only warns of %s in edition 1", (when, words) => {
     expect(remarksOnResources(withCondition(when))).toEqual([
       expect.stringMatching(new RegExp(`^warning .*${words}`, "u")),
     ]);

@@ -122,7 +122,7 @@ test.each([
   ],
   ["4096", '{% if envoy.hostname contains "web" %}{{ v | divided_by: 2 }}{% endif %}', "2048"],
 ])("RS-39 with %s, %j makes %j both ways, and stays at its level", async (value, text, content) => {
-  const read = stacks(`v: ${value}`, text);
+  const read = folder(`edition: 1\nvariables: {v: ${value}}\nresources: [${fileOf(text)}]`);
   const policy = policyOf(read);
   expect(policyLevel(policy)).toBe(3);
   expect(await written(policy)).toEqual(content);
@@ -223,18 +223,23 @@ test("a publish names the files whose rendering changes, and shows values as the
 
 test.each([
   [fileOf("{# note #}"), "no comment in Liquid"],
-  ['{file: /f, content: "{% if v %}{{ v }}{% endif %}"}', "`template: true`"],
-  ['{line: "{% if v %}a{% endif %}", in: /f}', "`edition: 2`"],
+  ['{file: /f, content: "{# note #}"}', "no comment in Liquid"],
+  [fileOf("{# note #}", false), null],
   [fileOf("deb [arch={{ envoy.arch }}]", false), "amd64"],
   [fileOf('{% if envoy.arch == "amd64" %}{% endif %}'), "amd64"],
   [fileOf("{{ v | json }}"), "in quotes"],
   [fileOf(`\${#a[@]} {#A} {#B} {% raw %}{# kept #}{% endraw %}`), null],
   [fileOf(`printf '{%s}' \${x%}`, false), null],
   [fileOf('{{ envoy.arch | replace: "x64", "amd64" }}'), null],
-])("%s is published, with a warning of %j", (resource, why) => {
-  expect(warningsOf(folder(`variables: {v: 1.0}\nresources: [${resource}, {directory: "/{{ v }}"}]`))).toEqual(
+])("%s is refused for %j", (resource, why) => {
+  expect(problemsOf(folder(`variables: {v: 1.0}\nresources: [${resource}, {directory: "/{{ v }}"}]`))).toEqual(
     why === null ? [] : [expect.stringContaining(why)],
   );
+});
+
+test("envoy.arch without the words of another naming is only warned of", () => {
+  const read = folder(`resources: [${fileOf("node-linux-{{ envoy.arch }}.tar.xz", false)}]`);
+  expect(warningsOf(read)).toEqual([expect.stringContaining("envoy.architecture")]);
 });
 
 test("no problem shows the mark of a list", () => {

@@ -231,11 +231,6 @@ test.each(["{{ v }}", "{{v}}/x", "{{ v | default: 1 }}"])(
   },
 );
 
-test("a default in a value stays a text, and gets a warning", () => {
-  const result = read(`variables: {v: "{{ a | default: 'x' }}"}\nresources: [{file: /f, content: "{{ v }}"}]`);
-  expect(result.ok && result.warnings.map(problemText)).toEqual([expect.stringMatching(/1:16 .*stays as text/u)]);
-});
-
 test("EX-101 a template has its item, and variables that use others, with their quotes", async () => {
   const crate = `
 variables:
@@ -574,16 +569,17 @@ test("EX-106 each new list, and what is new under a condition, gets a canary tha
   expect(canariesOf(first, version("x", "x", "y"))).toEqual(["c", "d"]);
 });
 
-test("a condition on a key that no item has gets a warning", () => {
+test("a condition on a key that no item has is refused as a typo, or else gets a warning", () => {
   const warningsOf = (key: string): string[] => {
     const crate = `resources: [{user: "{{ item.name }}", each: "{{ team }}", when: item.${key}}]`;
     const result = read(crate, lineOf("a", "team: [{name: a}]") + lineOf("b", "team: [{name: b, admin: no}]"));
     return (result.ok ? result.warnings : result.problems).map(problemText);
   };
   expect(warningsOf("admin")).toEqual([]);
-  expect(warningsOf("amdin")).toEqual([
+  expect(warningsOf("amdin")).toEqual([expect.stringContaining("The crate reads amdin")]);
+  expect(warningsOf("locked")).toEqual([
     expect.stringContaining("Nothing reads the key admin"),
-    expect.stringMatching(/c.vgo:1:\d+ .*No item has this key.*item\.admin/su),
+    expect.stringMatching(/c.vgo:1:\d+ .*No item has this key.*item\.locked/su),
   ]);
 });
 

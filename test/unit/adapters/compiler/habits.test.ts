@@ -33,8 +33,8 @@ test.for([
   ["package: {name: git}", "beside it"],
   ['{file: /x, content: "{{ envoy.kernal }}"}', "no fact of this name. Did you mean envoy.kernel?"],
   ['{file: /x, content: "{{ ansible_distribution_release }}"}', "Did you mean envoy.codename?"],
-  ['{line: Listen 81, in: /x, replaces: "^Listen "}', /^warning .*no regular expression/u],
-  ['{line: Listen 81, in: /x, before: "Include.*"}', /^warning .*no regular expression/u],
+  ['{line: Listen 81, in: /x, replaces: "^Listen "}', /CONFIG_INVALID .*no regular expression/u],
+  ['{line: Listen 81, in: /x, before: "Include.*"}', /CONFIG_INVALID .*no regular expression/u],
 ] as const)("the entry %s", ([entry, advice]) => expect(ofEntry(entry)).toMatch(advice));
 
 test.for([
@@ -58,14 +58,14 @@ test("a fact elsewhere in a template does not hide a missing key", () => {
   expect(ofTemplate("{{ m[envoy.hostname] }}")).toBe("");
 });
 
-test("a filter in the value of a variable gets a warning, unless it is written for another program", () => {
+test("a filter in the value of a variable is refused, unless it is written for another program", () => {
   const ofValue = (value: string): string => told(`variables: {b: x, a: "${value}"}`);
   for (const value of ["{{ b | upper }}", "{{ b | default('y') }}"])
-    expect(ofValue(value)).toMatch(/^warning .*stays as text/u);
+    expect(ofValue(value)).toMatch(/CONFIG_INVALID .*stays as text/u);
   for (const value of ["{{ .Name | upper }}", "{{{{ b | upper }}", "{{ b }} | tee"]) expect(ofValue(value)).toBe("");
 });
 
-test("a line that begins with the signs of a regular expression gets no warning", () => {
+test("a line that begins with the signs of a regular expression passes", () => {
   for (const start of ["^a", "mail.*"]) expect(ofEntry(`{line: "${start} b", in: /x, replaces: "${start}"}`)).toBe("");
 });
 

@@ -56,9 +56,9 @@ test.each([
   ["warned", "rollouts.yaml"],
   ["warned", "rollout_vgo"],
   ["warned", "configcrates/Db"],
-  ["warned", "envoys.d/db.conf"],
-  ["warned", "envoys.d/db.example.com.yaml"],
-  ["warned", "variables/db.vgo.j2"],
+  ["refused", "envoys.d/db.conf"],
+  ["refused", "envoys.d/db.example.com.yaml"],
+  ["refused", "variables/db.vgo.j2"],
 ])("a misnamed file is pointed out: %s %s", (verdict, path) => {
   expect(remarksOn(stacksWith([path]))).toEqual([`${verdict} s/${path}`]);
 });
@@ -67,13 +67,13 @@ test.each([
   ["refused", "envoy.d"],
   ["warned", "configcrate"],
   ["warned", "vars"],
-  ["warned", "envoys.d/east"],
+  ["refused", "envoys.d/east"],
 ])("a misplaced folder is pointed out: %s %s", (verdict, path) => {
   expect(remarksOn(stacksWith([`${path}/db.vgo`]))).toEqual([`${verdict} s/${path}`]);
 });
 
 test("lines that lie several folders too deep are pointed out", () => {
-  expect(remarksOn(stacksWith(["envoys.d/east/prod/db.vgo"]))).toEqual(["warned s/envoys.d/east"]);
+  expect(remarksOn(stacksWith(["envoys.d/east/prod/db.vgo"]))).toEqual(["refused s/envoys.d/east"]);
 });
 
 test.each(["rollout.yaml", "rollout.vgo", "envoys.d/db.vgo"])("a link named %s is refused", (path) => {

@@ -232,39 +232,30 @@ test("an assertion on facts stops the machines that break it", () => {
   expect(() => applied(texts, rocky)).toThrow("Not for rocky.");
 });
 
-const asking = (condition: string): object => ({
-  file: "/a",
-  template: true,
-  content: `{% if ${condition} %}{% endif %}`,
+test.each<[object, object, RegExp]>([
+  [{ x: [{ name: "a", state: "absent" }] }, { user: "{{ item.name }}", each: "{{ x }}" }, /^warning .*the key state/u],
+  [
+    { x: [{ name: "a", state: "absent" }] },
+    { user: "{{ item.name }}", ensure: "{{ item.ensure | default: 'present' }}", each: "{{ x }}" },
+    /CONFIG_INVALID .*the key state/u,
+  ],
+  [{ x: 1 }, { directory: "/a" }, /^warning .*variables.x: Nothing in this crate reads/u],
+  [{ x: "a" }, { directory: "/a", when: "x." }, /CONFIG_INVALID .*take the dot out/u],
+  [{ x: { a: 1 } }, { directory: "/a", when: "x.size > 0" }, /CONFIG_INVALID .*no key size/u],
+])("%j with %j gives %s", (own, resource, remark) => {
+  expect(remarksOn(second({ variables: own, resources: [resource] }))).toEqual([expect.stringMatching(remark)]);
 });
 
-test.each<[object, object, string]>([
-  [{ x: "{{ stage == 'prod' }}" }, { directory: "/a", when: "x" }, "variables.x: This logic stays as text"],
-  [{}, { command: "c", creates: "/a", run: "{% if wipe %}\ntrue\n{% endif %}" }, "run: This tag stays"],
-  [{ x: [{ name: "a", state: "absent" }] }, { user: "{{ item.name }}", each: "{{ x }}" }, "reads the key state"],
-  [{ x: 1 }, { directory: "/a" }, "variables.x: Nothing in this crate reads"],
-  [{ x: "a" }, { directory: "/a", when: "x." }, "take the dot out"],
-  [{ x: ["a"] }, { directory: "/a", when: "x.size > 0" }, "always empty"],
-  [{}, { directory: "/a", when: "envoy.release == 9" }, "--fact"],
-  [{ x: "yes" }, asking("x == true"), "does not equal true"],
-  [{}, asking("envoy.release >= '8.9'"), "as numbers"],
-  [{ x: 1 }, asking("x and x or x"), "a and (b or c)"],
-])("edition 1 warns of %j with %j", (own, resource, warning) => {
-  const remarks = remarksOn(first({ variables: own, resources: [resource] }));
-  expect(remarks).toEqual([expect.stringContaining(warning)]);
-  expect(remarks[0]).toMatch(/^warning stacks\/configcrates\/app.vgo:\d+/u);
-});
-
-test("a value that misses its crate is pointed out", () => {
+test("a value that misses its crate is refused", () => {
   const texts = {
     ...first({ requires: ["web"], variables: { port: 1 } }),
     "configcrates/web.vgo": '{variables: {port: 2}, resources: [{directory: "/{{ port }}"}]}',
     "variables/all.vgo": "prot: 3",
   };
-  expect(said(texts)).toMatch(/does not reach the crate web.*\n.*all.vgo:1.*Write port/u);
+  expect(said(texts)).toMatch(/INVALID .*does not reach the crate web.*\n.*all.vgo:1.*INVALID .*Write port/u);
 });
 
-test("a source with a variable of its crate warns, unless it is said to be no template", () => {
+test("a source with a variable of its crate is refused, unless it is said to be no template", () => {
   const folder = tempFolder();
   for (const name of ["files", "configcrates"]) mkdirSync(join(folder, name));
   writeFileSync(join(folder, "envoys.vgo"), '- {match: "*", crates: [app]}');
@@ -276,7 +267,7 @@ test("a source with a variable of its crate warns, unless it is said to be no te
     );
     return readStacksFolder(folder);
   };
-  expect(readWith("")).toHaveProperty("warnings.0.message", expect.stringContaining("files/a:2 has the variable port"));
+  expect(readWith("")).toHaveProperty("problems.0.message", expect.stringContaining("files/a:2 has the variable port"));
   expect(readWith(", template: false")).toHaveProperty("warnings", []);
 });
 
@@ -409,20 +400,20 @@ test.each([
   ["{% assign a = map.Port or 80 %}{{ a }}", 3],
   ["{% assign a = none or stage %}{% if a %}a{% endif %}", 0],
   ["{{ tls or stage == 'prod' }} {{ none or stage | bool }} {{ 'a or b' }} {% raw %}{{ a or b }}{% endraw %}", 0],
-])("%s gets %i warnings in a field, a value and a template", (content, count) => {
+])("%s gets %i refusals in a field, a value and a template", (content, count) => {
   const resources = [
     { file: "/a", content },
     { file: "/b", content: "{{ x }}", when: "tested" },
     { file: "/c", content, template: true },
   ];
   const remarks = said(second({ variables: { ...variables, x: content, tested: content }, resources }));
-  expect(remarks.match(/^warning .*app.vgo:\d+.*never one of their values/gmu) ?? []).toHaveLength(count);
+  expect(remarks.match(/app.vgo:\d+.*INVALID .*never one of their values/gmu) ?? []).toHaveLength(count);
 });
 
 test.each([
-  [{ line: "\\1: files" }, /^warning .*`backrefs: true`/u],
-  [{ line: "a\\nb", backrefs: true }, /^warning .*one `line` for each/u],
-  [{ line: "a\\nb" }, /^warning .*one `line` for each/u],
+  [{ line: "\\1: files" }, /INVALID .*`backrefs: true`/u],
+  [{ line: "a\\nb", backrefs: true }, /INVALID .*one `line` for each/u],
+  [{ line: "a\\nb" }, /INVALID .*one `line` for each/u],
   [{ line: "\\1\\n", backrefs: false }, /^$/u],
   [{ line: "\\1\\\\n", backrefs: true }, /^$/u],
   [{ line: "PS1='\\n'" }, /^$/u],
@@ -431,23 +422,22 @@ test.each([
 });
 
 test.each([
-  ["db1.{s}", "", "8", true],
-  ["db1.{s}", "override_layers: true", '"99"', false],
-  ["db1.{s}", "override_layers: false", "8", false],
-  ["*.{s}", "", "8", false],
-])("beside a layer, %s with '%s' gets %s", async (match, more, wanted, isWarned) => {
+  ["db1.{s}", "override_layers: true", '"99"'],
+  ["db1.{s}", "override_layers: false", "8"],
+  ["*.{s}", "", "8"],
+])("beside a layer, %s with '%s' gets %s", async (match, more, wanted) => {
   const texts = {
     ...templated({}, "{{ n | json }}"),
     "envoys.vgo": `- {match: "${match}", crates: [app], variables: {n: "99"}, ${more}}\n- {layer: s=p, variables: {n: 8}}\n- {layer: s=t}`,
   };
   expect(await contents(texts, {}, "db1.p")).toEqual([wanted]);
-  expect(/envoys.vgo:1:.*s=p, at \S+envoys.vgo:2.*override_layers/u.test(said(texts))).toBe(isWarned);
+  expect(said(texts)).toBe("");
 });
 
 test.each([
-  [{ line: "\\1 (b)", in: "/a" }, /^warning .*`backrefs: true`/u],
+  [{ line: "\\1 (b)", in: "/a" }, /INVALID .*`backrefs: true`/u],
   [{ line: "s/(a)/\\1/", in: "/a" }, /^$/u],
-  [{ file: "/a", content: "a\\nb" }, /^warning .*double quotes/u],
+  [{ file: "/a", content: "a\\nb" }, /INVALID .*double quotes/u],
   [{ file: "/a", content: "a\\nb", template: false }, /^$/u],
   [{ file: "/a", content: '["a\\"\\nb"]' }, /^$/u],
 ])("without a regexp, %j gives %s", (resource, remark) => {
@@ -455,9 +445,10 @@ test.each([
 });
 
 test.each([
-  [["db[1-3].{s}", "*.{s}"], /^warning \S+:1:.*override_layers.*$/u],
+  [["db[1-3].{s}", "*.{s}"], /^\S+:1:.*INVALID .*override_layers.*$/u],
+  [["db1.{s}"], /^\S+:1:.*INVALID .*s=p, at \S+envoys.vgo:2.*override_layers.*$/u],
   [["db*.{s}", "web*.{s}"], /^$/u],
-  [["*.{s}", "db1.p"], /^warning \S+:2:.*envoys.vgo:1 takes this machine first.*$/u],
+  [["*.{s}", "db1.p"], /^\S+:2:.*INVALID .*envoys.vgo:1 takes this machine first.*$/u],
   [["*.{s}", "db1.{s}"], /takes this machine first/u],
   [["db1.p", "*.{s}"], /^$/u],
 ])("values beside the matches %j give %s", (matches, remark) => {

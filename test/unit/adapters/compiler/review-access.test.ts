@@ -50,19 +50,19 @@ test("a key is reviewed with the values of its variables, and not for an absent 
   const line = `from="{{ net }}" ${keyOf("b")}`;
   expect(review(withKey(line), { net: "10.0.0.0/8" })).toEqual([]);
   expect(review(withKey(line), { net: "10.0.0.1/8" })).toEqual(refused);
-  expect(review(withKey("{{ key }}"), { key: "to be filled in" })).toEqual(warned);
+  expect(review(withKey("{{ key }}"), { key: "to be filled in" })).toEqual(refused);
   expect(review({ ...withKey(`from=x ${keyOf("b")}`), ensure: "absent" })).toEqual([]);
 });
 
-test("keys in a file or line of their own get a warning", () => {
+test("keys in a file or line of their own are checked too", () => {
   const path = "/root/.ssh/authorized_keys";
   const line = `from=x ${keyOf("b")}`;
   expect(review({ file: path, content: `# ${line}\n${keyOf("a")}\n` })).toEqual([]);
-  expect(review({ file: path, content: `${keyOf("a")}\n${line}\n` })).toEqual(["warned content"]);
-  expect(review({ line, in: path })).toEqual(["warned line"]);
+  expect(review({ file: path, content: `${keyOf("a")}\n${line}\n` })).toEqual(["refused content"]);
+  expect(review({ line, in: path })).toEqual(["refused line"]);
 });
 
-test("a file that its reader passes over gets a warning", () => {
+test("a file that its reader passes over is pointed out", () => {
   const file = (path: string, more: object = {}): string[] =>
     review({ file: path, content: "x", ...more }, path.includes("{{ v }}") ? { v: "a.b" } : {});
   const unread = ["sudoers.d/first.last", "sudoers.d/x~", "sudoers.d/{{ v }}", "sudoers.d/{{ envoy.hostname }}"];
@@ -79,6 +79,6 @@ test("a file that its reader passes over gets a warning", () => {
   }
   expect(review({ line: "x", in: "/etc/sudoers.d/a.b" })).toEqual(["warned in"]);
   expect(review({ file: "/etc/sudoers.d/a.b", ensure: "absent" })).toEqual([]);
-  expect(file("/etc/sudoers.d/a", { owner: "al" })).toEqual(["warned owner"]);
-  expect(file("/etc/cron.d/a", { mode: "0664" })).toEqual(["warned mode"]);
+  expect(file("/etc/sudoers.d/a", { owner: "al" })).toEqual(["refused owner"]);
+  expect(file("/etc/cron.d/a", { mode: "0664" })).toEqual(["refused mode"]);
 });

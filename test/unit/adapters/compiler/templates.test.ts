@@ -20,7 +20,10 @@ const variables = [
 ].join(", ");
 
 function stacks(resource: string, ofLine = "", folder: string | null = null): StacksReadResult {
-  const crate = { path: "configcrates/c.vgo", text: `variables: {${variables}}\nresources:\n  - ${resource}\n` };
+  const crate = {
+    path: "configcrates/c.vgo",
+    text: `variables: {${variables}}\nresources:\n  - ${resource}\nedition: 1\n`,
+  };
   return readStacks(
     [crate, { path: "envoys.vgo", text: `- {match: "*", crates: [c], variables: {${ofLine}}}` }],
     "s",

@@ -130,7 +130,7 @@ test.each([
   [3, file("{{ envoy.address }}", true), { envoy: { address: "any" } }],
   [3, file("{{ envoy.release }}", true), { envoy: { release: "1.31" } }],
 ])("FA-102 the level is %i for the machines that get %j with %j, and 1 for others", (level, crate, variables) => {
-  const live = liveOf(stacks(crate, variables));
+  const live = liveOf(stacks({ edition: 1, ...crate }, variables));
   expect(live.level).toEqual(level);
   expect(live.levelFor(web)).toEqual(level);
   expect(live.levelFor("db1" as Hostname)).toBe(1);
@@ -142,9 +142,9 @@ test.each([
   ['envoy.family in ["ubuntu"]', true],
   ['envoy.major == "9.4"', true],
   ['envoy.family == "redhat" and envoy.major == 9 and envoy.system != "rhel"', false],
-])("whether %s gets a warning is %s", (when, isWarned) => {
+])("whether %s is refused is %s", (when, isRefused) => {
   const read = stacks({ resources: [{ directory: "/d", when }] });
-  expect(read.ok ? JSON.stringify(read.warnings).includes("No known system") : read.problems).toBe(isWarned);
+  expect(!read.ok && JSON.stringify(read.problems).includes("No known system")).toBe(isRefused);
 });
 
 test("a publish refuses a mistyped fact, and a list that is printed without a filter", () => {
