@@ -34,7 +34,8 @@ export function identitiesOf(line: PolicyLine, table: LineTable<PolicyLine>, tex
   const own = fitting.filter(isOwn);
   const stranger = own.find((name) => !words.has(name)) ?? own[0] ?? fitting[0] ?? "";
   // A test may look only at the first label.
-  const hostnames = [stranger, ...[...words].flatMap((word) => [word, stranger.replace(/^[^.]*/u, word)])];
+  const labels = [...words].filter((word) => !word.includes("."));
+  const hostnames = [stranger, ...words, ...labels.map((label) => stranger.replace(/^[^.]*/u, label))];
   const ownNames = isOneMachine ? [stranger, stranger.split(".", 1).join()].filter((name) => words.has(name)) : [];
   const nodenames = [sampleFacts.nodename, ...[...words].filter((word) => isFactText("nodename", word))];
   const addresses = [sampleFacts.address, ...[...words].filter((word) => isFactText("address", word))];

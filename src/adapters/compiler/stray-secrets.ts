@@ -9,8 +9,9 @@
  */
 import { append, memoized } from "../../core/kernel/collections.ts";
 import { textsOf } from "../../core/kernel/text.ts";
+import { isHostname } from "../../core/pattern/hostname.ts";
 import { assertionOf } from "../../core/policy/assertion.ts";
-import { isWanted } from "../../core/policy/conditions/selection.ts";
+import { isWanted, lookupIn } from "../../core/policy/conditions/selection.ts";
 import { originOfSecret } from "../../core/policy/crate-notes.ts";
 import { placesFor } from "../../core/policy/expansion.ts";
 import {
@@ -40,7 +41,7 @@ import { namesInTemplate } from "./uses.ts";
 import { beginningsOf } from "./values.ts";
 
 /** The `Template.steps` after which a template is not rendered again. */
-const stepsMax = 1_000_000;
+const stepsMax = 400_000;
 
 /** A resource, and where it tests who the machine is. */
 interface Holder {
@@ -59,6 +60,8 @@ interface Sent extends Holder {
   readonly values: ReadonlyMap<string, string>;
   readonly filled: Resource;
   readonly secrets: ReadonlyMap<string, string | undefined>;
+  /** The values that its template prints on every machine. Most secrets are among them, and need no rendering. */
+  readonly printed: readonly unknown[];
 }
 
 const isTested = ({ isConditionTested, template }: Holder): boolean => isConditionTested || template !== null;
@@ -87,7 +90,9 @@ export function straySecrets(stacks: ReadStacks, files: StacksFiles): Problem[] 
   const concerned = stacks.lines
     .filter(({ line }) => line.crates.some((name) => tested.has(name)))
     .map((placed) => ({ ...placed, sent: sentTo(placed.line, isTested) }))
-    .filter(({ sent }) => sent.length > 0);
+    .filter(({ sent }) => sent.length > 0)
+    // Thousands of lines for single machines must not use up the steps of a template before a pattern has its turn.
+    .sort((a, b) => Number(isHostname(a.line.match)) - Number(isHostname(b.line.match)));
   const receivers = new Map<string, PolicyLine[]>();
   for (const { line, sent } of concerned) for (const secret of secretsIn(sent)) append(receivers, secret, line);
   const problems = new Map<string, Problem>();
@@ -155,8 +160,14 @@ function sentWith(holder: Holder, values: ReadonlyMap<string, string>, files: St
   for (const name of secretsOf(holder.resource).flatMap(namesIn))
     secrets.set(valueOf(name, values), originOfSecret(name));
   secrets.delete("");
-  return secrets.size === 0 ? null : { ...holder, values, filled, secrets };
+  if (secrets.size === 0) return null;
+  const { template: names = [], values: given = [] } = filled.kind === "file" ? filled : {};
+  const { find } = lookupIn({ whenValues: names.map((name, at) => `${name}=${given[at] ?? ""}`) });
+  const printed = holder.template === null ? [] : printedBy(holder.template).map(find);
+  return { ...holder, values, filled, secrets, printed };
 }
+
+const printedBy = memoized((template: Template) => template.printedAlways());
 
 /** The private keys in a resource. One in a source file is given by the file's digest. */
 function keysIn(resource: Resource, files: StacksFiles): readonly string[] {
@@ -242,6 +253,7 @@ function usesOn(identity: Identity, sent: Sent): Uses {
   };
   let usual: ReturnType<typeof render> | undefined;
   const rendered = (secret: string): boolean | undefined => {
+    if (sent.printed.includes(secret)) return true;
     if (template.steps > stepsMax) return undefined;
     usual ??= render();
     if (typeof usual === "string") return isInMap(secret, usual, values) ? false : undefined;

@@ -2,7 +2,7 @@
  * The Liquid template of a `file` resource. The server parses it to check a policy before a publish, and the agent
  * renders it on the machine (RS-40). Both happen under limits on time and size.
  */
-import { analyzeSync, LiquidError, type Context, type Template as Part } from "liquidjs";
+import { analyzeSync, LiquidError, Output, type Context, type Template as Part } from "liquidjs";
 import { utf8Length } from "../../core/kernel/utf8.ts";
 import { factOfVariable, factValue } from "../../core/policy/facts.ts";
 import { typedValue, unpackValue } from "../../core/policy/variable-value.ts";
@@ -87,6 +87,13 @@ export class Template {
         line: one.location.row,
         column: one.location.col,
       }));
+  }
+
+  /** The given names that it prints outside of all tags, and so on every machine. */
+  printedAlways(): readonly string[] {
+    const own = new Set(this.uses().flatMap(({ isOwn, path }) => (isOwn ? path.join(".") : [])));
+    const outputs = this.#parts.filter((part) => part instanceof Output);
+    return outputs.map(({ token }) => token.content.replace(/\|.*/su, "").trim()).filter((name) => !own.has(name));
   }
 
   render(variables: readonly GivenVariable[]): string {
