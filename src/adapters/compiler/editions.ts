@@ -2,9 +2,9 @@
  * Finds the places where the two editions differ, at which a crate that names no edition is refused. Either reading may
  * be meant: the manual describes edition 2, and the crate may be older than that.
  *
- * Fields, values, conditions and the tags of templates are looked at here. Three more differences show only while
- * values are worked out: in `default` (values.ts), in the size of an item (make.ts), and in what a template renders
- * (trials.ts).
+ * Conditions and the tags of templates are looked at here, and fields and values in review/logic.ts. Three more
+ * differences show only while values are worked out: in `default` (values.ts), in the size of an item (make.ts), and in
+ * what a template renders (trials.ts).
  */
 import { ConditionFault, leavesOf, parseCondition, testsIn, type Test } from "../../core/policy/conditions/grammar.ts";
 import { lookupIn } from "../../core/policy/conditions/selection.ts";
@@ -18,55 +18,13 @@ import {
 } from "../../core/policy/conditions/truth.ts";
 import { editionEntry } from "../../core/policy/edition.ts";
 import { factOfVariable } from "../../core/policy/facts.ts";
-import type { Variables } from "../../core/policy/policy.ts";
-import { plainValue } from "../../core/policy/variable-value.ts";
 import type { Place, Use } from "../template/template.ts";
-import type { Path, Problem } from "../yaml/problem.ts";
 import type { LintWarning } from "./condition-lint.ts";
-import { takesVariables } from "./entries.ts";
-import { hasIdleLogic, reference } from "./logic.ts";
-import { pathsTo, type ReadStacks } from "./review/logic.ts";
 import { verbatim } from "./review/templates.ts";
 
-const choice = "with `edition: 2`, or with `edition: 1` to keep the old meaning.";
-export const nameEdition = `Begin the crate ${choice}`;
+export const editionChoice = "with `edition: 2`, or with `edition: 1` to keep the old meaning.";
+export const nameEdition = `Begin the crate ${editionChoice}`;
 export const emptyProperty = "In edition 1, a condition takes .size, .first and .last for empty.";
-const staysText = "In edition 1, this logic stays as text.";
-const plainReference = /\{\{\s*[a-z][a-z0-9_.]*\s*\}\}/gu;
-
-/** The fields and values with logic that only edition 2 works out. */
-export function idleLogic({ lines, crates, unexpanded, secrets }: ReadStacks): Problem[] {
-  const inValues = (variables: Variables): Path[] =>
-    variables.flatMap(([name, value]) =>
-      /\{[{%]/u.test(value) && !secrets.names.has(name)
-        ? pathsTo(plainValue(value), ["variables", name], (text) => hasIdleLogic(text, plainReference)).slice(0, 1)
-        : [],
-    );
-  const unnamed = [...crates].flatMap(([name, loaded]) => {
-    const written = unexpanded.get(name);
-    return written?.namesEdition === false ? { name, loaded, written } : [];
-  });
-  const ofLines = (unnamed.length === 0 ? [] : lines).flatMap(({ line, problemAt, at }) =>
-    inValues(line.variables).flatMap((path) =>
-      unnamed
-        .filter(({ name, loaded }) => line.crates.includes(name) && loaded.variableNames.has(String(path[1])))
-        .map(({ name }) => problemAt([at, ...path], { message: `${staysText} Begin the crate ${name} ${choice}` })),
-    ),
-  );
-  const ofCrates = unnamed.flatMap(({ name, loaded, written }) => {
-    const complaint = { message: `${staysText} Begin the crate ${name} ${choice}` };
-    const inFields = written.entries.flatMap((entry, at) =>
-      Object.keys(entry)
-        .filter((key) => takesVariables(entry, key))
-        .flatMap((key) => pathsTo(entry[key], ["resources", at, key], (text) => hasIdleLogic(text, reference))),
-    );
-    return [
-      ...inValues(loaded.crate.variables).map((path) => loaded.problemAt(path, complaint)),
-      ...inFields.map((path) => written.problemAt(path, complaint)),
-    ];
-  });
-  return [...ofLines, ...ofCrates];
-}
 
 /** How the editions differ in one test of a condition, with these values of its variables. */
 export function differenceInTest(test: Test, whenValues: readonly string[]): LintWarning[] {

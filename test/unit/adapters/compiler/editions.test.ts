@@ -52,7 +52,7 @@ test.each<[string, object, string?]>([
 
 test.each<[string, object, string?]>([
   ["variables and defaults", file("{{ port }} {{ disk.size }} {{ disk.name | default: 'a' }} {{{{ x }}")],
-  ["percent signs", file("${x%} %{%d}t")],
+  ["percent signs", file(`\${x%} %{%d}t`)],
   ["a template of Go", file("{{ v }}"), '  v: "{{.Name}} {{ $labels.a }}"\n'],
   ["a secret with braces", file("{{ pw }}", { mode: "0600" }), 'secrets: {pw: "{% if a %}"}\n'],
   ["an empty default", file("x", { file: "/{{ item }}", each: "{{ empty | default: [] }}" })],

@@ -2,6 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { readCheckout } from "../../../../src/adapters/compiler/folder.ts";
 import { readFolderPolicy } from "../../../../src/programs/authoring/folder-policy.ts";
 import { remarksOnResources, sentTo, served } from "../../../support/stacks-texts.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
@@ -121,9 +122,7 @@ test("SC-14 a checkout without the secret gets the same refusal, and a base or a
   mkdirSync(join(folder, "configcrates"));
   writeFileSync(join(folder, "envoys.vgo"), on("*"));
   writeFileSync(join(folder, "configcrates/app.vgo"), `edition: 1\nresources: [${JSON.stringify(when(forDb1))}]`);
-  expect(() => readFolderPolicy(".", folder, {})).toThrow(
-    expect.objectContaining({ refusal: expect.objectContaining({ details: [expect.stringContaining("This picks")] }) }),
-  );
+  expect(readCheckout(folder, "s", [])).toHaveProperty("problems.0.message", expect.stringContaining("This picks"));
   expect(readFolderPolicy(".", folder, {}, true).standIns).toEqual(["pw"]);
   expect(readFolderPolicy(".", folder, { crate: ["app"] }).standIns).toEqual(["pw"]);
 });
