@@ -115,7 +115,11 @@ test("SC-11 of former secrets the latest are kept, and one that comes back count
   for (const secret of long) remember(secret);
   remember(...long.slice(10, 11), "abc");
   remember();
-  expect(formerSecretsIn(folder)).toEqual([long[10], ...long.slice(11).toReversed(), ...long.slice(6, 10).toReversed()]);
+  expect(formerSecretsIn(folder)).toEqual([
+    long[10],
+    ...long.slice(11).toReversed(),
+    ...long.slice(6, 10).toReversed(),
+  ]);
 });
 
 test("SC-5 a file with a secret is private, and no dry run shows its lines until it has none", async () => {
