@@ -14,12 +14,12 @@ import { sharedFleet } from "../support/trial-fleet.ts";
 const server = sharedFleet({ names: ["east", "west"], checkin: "1s" });
 const { open } = sharedBrowser();
 
-async function publish(at: TrialServer, message: string, plan = ""): Promise<string> {
+async function publish(at: TrialServer, message: string, plan = "", exit = 0): Promise<string> {
   const stacks = writeTrialStacks(at.dataDir);
   appendFileSync(join(stacks, "configcrates", "welcome.vgo"), `  - {file: /etc/issue, content: ${message}}\n`);
   if (plan !== "") writeFileSync(join(stacks, "rollout.vgo"), plan);
   const { code, out, err } = await cli(at, ["config", "publish", "--yes", "--force", "--message", message]);
-  expect(code, err).toBe(0);
+  expect(code, err).toBe(exit);
   return out;
 }
 
@@ -65,7 +65,7 @@ test("a lost version, a rollout that is not served and a lost base are shown, an
   await ann.expectSound();
 
   await expect.poll(() => east.ask("envoy-counts", { status: "converged" })).toMatchObject({ total: 1 });
-  expect(await publish(east, "replacement", plan)).toMatch(/warning: +this server lacks the base, version 2/u);
+  expect(await publish(east, "replacement", plan, 3)).toMatch(/warning: +this server lacks the base, version 2/u);
   expectAnswer(await east.ask("rollout-halt", {}), "rollout-ordered");
   await ann.sees("This server lacks the base, version 2, or a file of it, so the rollout cannot be aborted here.");
   await ann.sees(/^Next: run .?vigocli config rollback/u);

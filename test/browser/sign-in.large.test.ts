@@ -1,12 +1,14 @@
 /** People sign in at two real bolts with a real browser, through a real provider. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { expect, onTestFinished, test } from "vitest";
 import { foundTrial, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { faultsOf, sharedBrowser } from "../support/browser.ts";
 import { clientSecret, IdentityProvider } from "../support/identity-provider.ts";
+import { order } from "../support/pair.ts";
 import { PageAdmin } from "../support/page-admin.ts";
 import { cli, cliHere, programs } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
@@ -106,4 +108,23 @@ test("AC-21 AC-23 one login opens two bolts and vigocli, for as long as a rule c
   expect(await faultsOf(page)).toEqual([]);
   expect(east.log()).toMatch(/PROVIDER_UNAVAILABLE.*NO_ROLE.*sales/su);
   expect(east.log() + west.log()).not.toMatch(new RegExp(`eyJ|vigo_sso_|${clientSecret}`, "u"));
+});
+
+test("a token that a restore has suspended is shown with the command that confirms it", async () => {
+  const fleet = await TrialFleet.founded({ names: ["east"] });
+  onTestFinished(() => fleet.end());
+  const east = fleet.server("east");
+  const folder = tempFolder();
+  writeFileSync(join(folder, "passphrase"), "a passphrase of some length", { mode: 0o600 });
+  const backup = `${folder}/backup --passphrase-file ${folder}/passphrase`;
+  await order(east, "auth token create carol --role viewer");
+  await order(east, `backup create ${backup}`);
+  await east.end();
+  rmSync(join(east.dataDir, "secrets", "tokens.json"));
+  await order(east, `backup restore ${backup} --replace --yes`);
+  await fleet.start();
+  const ann = await PageAdmin.signIn(await open(), east, "ann", "owner");
+  await ann.visit("/access");
+  await ann.sees("vigocli auth token confirm carol");
+  await ann.expectSound();
 });

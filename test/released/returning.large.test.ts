@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { sha256Hex } from "../../src/core/kernel/digest.ts";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";
-import { order, statusOf } from "../support/pair.ts";
-import { cliHere, programs } from "../support/run-program.ts";
+import { statusOf } from "../support/pair.ts";
+import { cli, cliHere, programs } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 import { node, restart, said, stacksSaying, startAgent } from "./neighbors.ts";
@@ -129,15 +129,15 @@ test("PO-103 an agent of 0.1.0 keeps a version that died with its bolt, and foll
   onTestFinished(() => fleet.end());
   const east = fleet.server("east");
   const west = fleet.server("west");
-  const publish = (at: TrialServer, word: string): Promise<string> => {
+  const publish = async (at: TrialServer, word: string, code = 0): Promise<void> => {
     stacksSaying(at, word);
-    return order(at, "config publish --yes --force");
+    expect(await cli(at, ["config", "publish", "--yes", "--force"])).toMatchObject({ code });
   };
   await publish(east, "first");
   const machine = await startAgent(west, "old", programsOf("ab8d57b").vigo);
   await expect.poll(() => said(machine)).toBe("first");
   await east.end();
-  for (const word of ["second", "third"]) await publish(west, word);
+  for (const word of ["second", "third"]) await publish(west, word, 3);
   await expect.poll(() => said(machine)).toBe("third");
   await west.end("SIGKILL");
   await fleet.start("east");
