@@ -55,9 +55,9 @@ export class FactCases {
     return true;
   }
 
-  /** Whether one of these names is a fact that is unknown in the present case, so that a `default` takes its place. */
-  lacksOneOf(names: readonly string[]): boolean {
-    return names.some((name) => mayBeUnknown(name) && this.holds(`${name} == "${unknownFact}"`));
+  /** Whether the name is a fact that is unknown in the present case, so that a `default` takes its place. */
+  lacks(name: string): boolean {
+    return mayBeUnknown(name) && this.holds(`${name} == "${unknownFact}"`);
   }
 
   /** Does the work for each case, within the present one or for all machines. False if the cases are too many. */

@@ -18,11 +18,12 @@ import { digestOfOpen } from "../os/files.ts";
 import { NotPlain, openPlainFile } from "../os/plain-file.ts";
 import { systemCode } from "../os/refused.ts";
 import type { Complaint } from "../yaml/problem.ts";
+import { pullsFolder } from "./layout.ts";
 
 const missing = "There is no such file in stacks/.";
 
-/** `key`: it holds a private key. `closed`: other users may not read it. */
-type Privacy = "key" | "closed" | "open";
+/** `key`: it holds a private key. `closed`: other users may not read it. `pulled`: a pull may have closed it. */
+type Privacy = "key" | "closed" | "pulled" | "open";
 
 export class StacksFiles {
   readonly #folder: string | null;
@@ -67,10 +68,13 @@ export class StacksFiles {
   privacyOf({ path }: FileSource): Privacy {
     const isClosed = (status?: { readonly mode: number }): boolean =>
       status !== undefined && (status.mode & constants.S_IROTH) === 0;
+    const statusOf = (name: string) => lstatSync(join(this.#folder ?? "", name), { throwIfNoEntry: false });
     const look = (descriptor: number): Privacy => {
       if (holdsPrivateKey(readFileSync(descriptor))) return "key";
-      const lines = lstatSync(join(this.#folder ?? "", linesPath), { throwIfNoEntry: false });
-      return isClosed(fstatSync(descriptor)) && !isClosed(lines) ? "closed" : "open";
+      const status = fstatSync(descriptor);
+      if (!isClosed(status) || isClosed(statusOf(linesPath))) return "open";
+      // A pull writes files that only their owner and group can read.
+      return (status.mode & constants.S_IRGRP) !== 0 && statusOf(pullsFolder) !== undefined ? "pulled" : "closed";
     };
     const found = this.#privacies.get(path) ?? this.#withFile(path, look);
     const privacy = typeof found === "string" ? found : "open";

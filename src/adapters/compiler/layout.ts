@@ -9,6 +9,9 @@ import { filesFolder } from "../../core/policy/kinds/files.ts";
 import { planPath } from "../../core/policy/plan.ts";
 import { cratesFolder, linesFolder, linesPath, policyFolders, variablesFolder } from "../../core/policy/validity.ts";
 
+/** Where a pull keeps the files that it has replaced. */
+export const pullsFolder = ".pulls";
+
 export const layoutText =
   `A policy consists of ${linesPath}, ${planPath}, ${policyFolders.map((one) => `${one}/NAME.vgo`).join(", ")} ` +
   `and sources in ${filesFolder}/. NAME has a-z, 0-9, - and _.`;

@@ -96,7 +96,8 @@ export class PublishStandIns implements StandIns {
   filter(name: string, apply: Apply, written: readonly unknown[]): unknown {
     const given = keyedFilters.includes(name) ? this.#withKey(written) : written;
     const [value, ...args] = given;
-    if (name === "default" && hasStandIn(value) && this.#cases.lacksOneOf(namesWithin(value))) return args[0];
+    if (name === "default" && namesWithin(value).some((one) => value === standIn(one) && this.#cases.lacks(one)))
+      return args[0];
     const isAmong = (names: string): boolean => names.split(" ").includes(name);
     const isMoved = isAmong(movingFilters) || (isAmong(listMovingFilters) && typeof value === "object");
     const looksAt = name === "sort" || name === "uniq" ? keysOf(value, args[0]) : given;

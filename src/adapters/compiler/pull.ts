@@ -33,7 +33,7 @@ import { linesPath, policyFolders, secretsFolder } from "../../core/policy/valid
 import type { PullReport } from "../../core/protocol/policy.ts";
 import { NotPlain, openPlainFile } from "../os/plain-file.ts";
 import { Refused, storageRefusal, systemCode } from "../os/refused.ts";
-import { isPolicyPath, notPlain } from "./layout.ts";
+import { isPolicyPath, notPlain, pullsFolder } from "./layout.ts";
 import { isSourcePath } from "../../core/policy/kinds/files.ts";
 
 /** The bytes with this digest; null when they cannot be had. */
@@ -41,7 +41,6 @@ export type FileReader = (file: Pick<FileSource, "path" | "digest">) => Promise<
 
 export type FolderChanges = Omit<PullReport, "version" | "tree">;
 
-const pullsFolder = ".pulls";
 const folderMode = 0o750;
 const fileMode = 0o640;
 

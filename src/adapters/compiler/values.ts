@@ -459,11 +459,11 @@ export class Scope {
     throw new ValueFault(other.fault?.() ?? { message: noDefaultText, value: whole });
   }
 
-  /** Whether the value is empty, or has a fact that is unknown in the present case. */
+  /** Whether the value is empty, or is a fact that is unknown in the present case. A longer text is not given up. */
   #takesDefault(value: Value, fallback: string): boolean {
     if (value.type !== "text") return this.edition === 2 && fallback !== omit && value.size === 0;
     const text = fillText(value.text, (name) => this.#ownerOf(name)?.variables.get(name));
-    return text === "" || (this.edition === 2 && this.cases.lacksOneOf(namesIn(text)));
+    return text === "" || (this.edition === 2 && this.cases.lacks(/^\{\{\s*(\S+)\s*\}\}$/u.exec(text)?.[1] ?? ""));
   }
 
   #find(name: string, item: Value | undefined): Value | Missing {

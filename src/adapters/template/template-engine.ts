@@ -37,6 +37,7 @@ import { compare, isTrue, operatorsBy, printable } from "./template-values.ts";
 import { secondFilters } from "./template-filters.ts";
 import { adaptExpression, compareSides, standInsOf, truthIn } from "./template-tests.ts";
 import { tagged, taggedFact, untagged } from "../../core/policy/unknown-facts.ts";
+import { unknownFact } from "../../core/policy/facts.ts";
 import { fillAll } from "../../core/policy/fill.ts";
 
 export const templateLimits = {
@@ -132,12 +133,12 @@ function createLiquid(rendering: Rendering): Liquid {
   return engine;
 }
 
-/** What a filter makes of an unknown fact is unknown too, unless the filter tests it. `default` replaces it. */
+/** What a filter makes of an unknown fact is unknown too, unless the filter tests it. `default` replaces the fact alone. */
 function keepingTag(name: string, filter: Handler): Handler {
   return function (value: unknown, ...args: unknown[]) {
     const fact = taggedFact(value);
     if (fact === undefined) return filter.call(this, value, ...args) as unknown;
-    if (name === "default") return args[0];
+    if (name === "default" && value === tagged(unknownFact, fact)) return args[0];
     const result: unknown = filter.call(this, untagged(value), ...args);
     if (name === "ternary") return result;
     return fillAll(typeof result === "number" ? String(result) : result, (text) => tagged(text, fact));

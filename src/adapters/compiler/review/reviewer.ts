@@ -10,7 +10,7 @@ export interface Remark extends Complaint {
   /** The place within the resource, with keys as its file spells them: `["authorized_keys", 2]`. */
   readonly field?: Path;
   /** Stops the publish; only for what no sound policy can rely on. */
-  readonly refuses?: true;
+  readonly refuses?: boolean;
   /** It is one of the `mistakes` of its crate, and says how to write what may be meant. Any other remark is a warning. */
   readonly isMistake?: boolean;
 }

@@ -90,7 +90,7 @@ const ownPrograms: Reviewer = {
 function installs([tool = "", ...args]: readonly string[], program: string): boolean {
   const isTarget = (word: string): boolean => word === program || word.endsWith(`bin/${program}`);
   const isInstaller = args.includes("install") || /^(?:install|cp|mv|ln|curl|wget|chmod)$/u.test(tool);
-  return isInstaller && tool !== program && args.some(isTarget);
+  return isInstaller && tool !== program && args.slice(args.indexOf("install") + 1).some(isTarget);
 }
 
 const privateFiles: Reviewer = {
@@ -114,9 +114,9 @@ function fileRemarks({ content, values = [], source, secrets }: FileResource, fi
       `fails where the file exists and others can read it. ${sayMode}`;
     return [{ field: ["file"], message }];
   }
-  if (privacy !== "closed") return [];
+  if (privacy !== "closed" && privacy !== "pulled") return [];
   const message = `Others cannot read this source, but its mode does not travel: a new file gets 0644. ${sayMode}`;
-  return [{ field: ["source"], message, value: source?.path, refuses: true }];
+  return [{ field: ["source"], message, value: source?.path, refuses: privacy === "closed" }];
 }
 
 function lineRemarks({ line, secrets }: LineResource): Remark[] {

@@ -23,6 +23,7 @@ import { checkSettledPackage } from "../resources/packages/package.ts";
 import type { PendingRefreshes } from "../resources/pending-refreshes.ts";
 import { StillRunning } from "../resources/commands/program-result.ts";
 import { Unforeseeable, refusalLine, refusalOf } from "../resources/resource-refusal.ts";
+import { lackedFact } from "../resources/unknown-fact.ts";
 import { Caveats, mayDo } from "./caveats.ts";
 import { PlannedPackages } from "./planned-packages.ts";
 import { PlannedTree } from "./planned-tree.ts";
@@ -104,7 +105,7 @@ export class Forecast {
     const notifier = this.#refreshes.has(id) ? undefined : this.#perhapsNotified.get(id);
     const isRefreshed = mayRefresh && (this.#refreshes.has(id) || notifier !== undefined);
     const waitsForRefresh = resource.kind === "command" && resource.refreshOnly;
-    if (waitsForRefresh && !isRefreshed) return asWanted;
+    if (waitsForRefresh && !isRefreshed && lackedFact(resource) === undefined) return asWanted;
     const check = await this.#check(resource, isRefreshed);
     let caveat = this.#tree.takeCaveat() ?? this.#caveats.ofCheck(resource, check.type === "differs");
     if (check.type === "ok") {

@@ -1,10 +1,10 @@
 /** Private keys and encoded secrets, from the files of stacks/ to a machine; and what a publish warns of. */
 import { generateKeyPairSync } from "node:crypto";
-import { chmodSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { readStacksFolder } from "../../../../src/adapters/compiler/folder.ts";
-import { stacksReader } from "../../../../src/adapters/compiler/pull.ts";
+import { fillStacks, stacksReader } from "../../../../src/adapters/compiler/pull.ts";
 import { problemText, warningText } from "../../../../src/adapters/yaml/problem.ts";
 import { changedTexts } from "../../../../src/core/policy/changed-texts.ts";
 import { policyDifference } from "../../../../src/core/policy/difference.ts";
@@ -171,6 +171,19 @@ test("a source that others cannot read needs a mode, unless the whole folder is 
   expect(readStacksFolder(folder)).toMatchObject({ problems: [{ path: "resources[0].source" }] });
   chmodSync(join(folder, "envoys.vgo"), 0o600);
   expect(warningsOf(folder)).toBe("");
+});
+
+test("a source that a pull has closed to others can be published again", async () => {
+  const theirs = stacksWith({ resources: [{ file: "/a", source: "files/a" }] }, "new");
+  const read = readStacksFolder(theirs);
+  if (!read.ok) throw new Error(read.problems.map(problemText).join());
+  const folder = stacksWith({ resources: [] }, "old");
+  rmSync(join(folder, "files/a"));
+  await fillStacks(folder, read.policy, stacksReader(theirs), false);
+  expect(readStacksFolder(folder).ok).toBe(true);
+  chmodSync(join(folder, "files/a"), 0o600);
+  chmodSync(join(theirs, "files/a"), 0o640);
+  expect([folder, theirs].map((one) => readStacksFolder(one).ok)).toEqual([false, false]);
 });
 
 test.each<[object, RegExp]>([

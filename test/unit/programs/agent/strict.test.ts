@@ -135,6 +135,7 @@ describe("an unknown fact", () => {
     ['{file: "/f-{{ envoy.address }}", content: x}'],
     ['{line: "a {{ envoy.address }}", in: /f}'],
     ['{command: c, run: "echo {{ envoy.address }} > f"}'],
+    ['{command: c, run: "echo {{ at }}", refresh_only: true}', head, "ok"],
     ['{command: c, run: "echo $A > f", env: {A: "{{ envoy.address }}"}}'],
     [template("{{ envoy.address }}")],
     [template("{{ envoy.address }}"), variables],
@@ -142,15 +143,19 @@ describe("an unknown fact", () => {
     [template("{{ envoy.address | base64_encode }}"), variables],
     [template("{{ envoy.address | size }}")],
     [template('{% assign a = "ip " | append: at %}{% capture b %}{{ a }}{% endcapture %}{{ b }}')],
+    ["{file: /f, content: \"{{ db.host | default: 'any' }}\"}"],
+    ["{file: /f, content: \"{{ db.host | default: 'any' | append: 'x' }}\"}"],
+    ['{command: c, run: "echo > f", unless: "{{ item.ask | default: omit }}", each: [{ask: "false {{ at }}"}]}'],
+    [template('{{ db.host | default: "" }}')],
     [template("{{ db | json }}")],
     [template("{{ db | yaml }}")],
-  ])("FA-110 fails %s", async (resource, own = head) => {
+  ])("FA-110 fails %s", async (resource, own = head, unmarked = "changed") => {
     const catalog = catalogOf(resource, own);
     const machine = machineWith("good");
     for (const dryRun of [true, false])
       expect(await machine.run(catalog, { ...lost, dryRun })).toBe("failed FACT_UNKNOWN");
     expect(machine.read("f")).toBe("good");
-    expect(await machine.run(withoutMark(catalog), lost)).toBe("changed");
+    expect(await machine.run(withoutMark(catalog), lost)).toBe(unmarked);
   });
 
   test.each([
@@ -218,6 +223,7 @@ describe.each(["dash", "bash"])("an `unless` whose program is missing, in %s", (
     "no-probe disk 2>/dev/null | grep -q x",
     "no-probe disk 2>&1 | grep -q x",
     "/no/probe disk | grep -q x",
+    "$HOME/bin/no-probe disk | grep -q x",
     'test -n "$(no-probe disk 2>/dev/null)"',
     "sh -c 'no-probe disk' | grep -q x",
     "env A=1 no-probe disk | grep -q x",
@@ -227,6 +233,8 @@ describe.each(["dash", "bash"])("an `unless` whose program is missing, in %s", (
     "P=no-probe; $P disk",
     "no-probe --version; no-probe disk",
     "command -v sh && no-probe disk",
+    "bash -c 'no-probe disk &>/dev/null || exit 1'",
+    "echo disk | xargs no-probe",
   ])("%s lets nothing run", async (guard) => {
     expect(await runs(guard)).toEqual(["failed GUARD_FAILED", false]);
   });
@@ -236,6 +244,14 @@ describe.each(["dash", "bash"])("an `unless` whose program is missing, in %s", (
     "/no/probe -V 2>/dev/null",
     "no-probe version --client | grep -q 1.2",
     "no-probe compose --version",
+    "no-probe version | grep -q 'no-probe 0.16'",
+    '[ "$(no-probe --version)" = "no-probe version 2" ]',
+    "no-probe --version \\\n  | grep -q 1.2",
+    "no-probe version --client -o json | grep -q 1.2",
+    "no-probe --help >/dev/null",
+    "nohup no-probe -v",
+    "cd . && $HOME/bin/no-probe --version",
+    "bash -c '. /no/activate && false'",
     '[ "$(no-probe -v)" = 1.2 ]',
     "env A=1 no-probe -version 2>&1 | grep -q 17",
     "sh -c 'no-probe --version'",
@@ -259,13 +275,13 @@ describe.each(["dash", "bash"])("an `unless` whose program is missing, in %s", (
 });
 
 test("validate names a guard that needs what its command installs", () => {
-  const remarks = (guard: string): string =>
-    remarksOn({
-      "configcrates/app.vgo": `resources: [{command: c, run: pip install tool, unless: "${guard}"}]`,
-    }).join();
+  const remarks = (guard: string, run = "python3 -m pip install tool"): string =>
+    remarksOn({ "configcrates/app.vgo": `resources: [{command: c, run: ${run}, unless: "${guard}"}]` }).join();
   expect(remarks("tool check")).toMatch(/app\.vgo:1:\d+ .*command -v tool &&/u);
   for (const guard of ["tool --version", "pip show tool", "command -v tool && tool check"])
-    expect(remarks(guard)).toBe("");
+    expect.soft(remarks(guard)).toBe("");
+  for (const guard of ["test -f /bin/tool", "[ -x /bin/tool ] && /bin/tool check"])
+    expect.soft(remarks(guard, "cp /a /bin/tool")).toBe("");
 });
 
 describe("the mark", () => {
