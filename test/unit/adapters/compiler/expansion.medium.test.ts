@@ -23,6 +23,7 @@ import { machineChanges } from "../../../../src/core/policy/machine-changes.ts";
 import type { Policy } from "../../../../src/core/policy/policy.ts";
 import { kinds, resourceId, type Resource } from "../../../../src/core/policy/resource.ts";
 import { secrecyOf } from "../../../../src/core/policy/secrecy.ts";
+import { withoutMark } from "../../../../src/core/policy/strict-mark.ts";
 import { policyFault } from "../../../../src/core/policy/validity.ts";
 import { a, applyIn } from "../../../support/apply-catalog.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
@@ -277,7 +278,10 @@ resources: [${resources}]`;
   const resources = `{file: /u, content: "{{ url }}"}, {file: "/{{ item.name }}", template: true, content: "{{ item.pass }}", each: "{{ dbs }}"}`;
   const policy = policyOf(crateWith(resources));
   expect(await filesWritten(policy, "u", "a")).toEqual(['db://u:XYZZY-1"@h', 'XYZZY-1"']);
-  expect(catalogOf(policy).map((one) => "secrets" in one && one.secrets)).toEqual([['XYZZY-1"'], ['XYZZY-1"']]);
+  expect(withoutMark(catalogOf(policy)).map((one) => "secrets" in one && one.secrets)).toEqual([
+    ['XYZZY-1"'],
+    ['XYZZY-1"'],
+  ]);
   const idle = policyOf(crateWith('{file: /u, content: "{{ url }}", each: "{{ none }}"}', "XYZZY-2"));
   const shown = [policy, idle].map((one) => [
     explain(live(one), "web1" as Hostname),
