@@ -22,7 +22,7 @@ export class Traffic {
   countsBytes = true;
   readonly #inBytes: boolean;
   readonly #bolts: Record<Direction, Tally>[] = [];
-  /** The size of a heartbeat or a row in a datagram follows from that of its signed part. */
+  /** The size of a heartbeat in a datagram follows from that of its signed part. */
   readonly #datagramSizes: number[] = [];
 
   constructor(inBytes: boolean) {
