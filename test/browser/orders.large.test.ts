@@ -91,9 +91,9 @@ test("a bolt and a machine are added by the lines that the page shows once", asy
   await ann.sees("REQUEST_INVALID");
   await ann.form.getByLabel("Valid for").fill("1h");
   await ann.confirm("Waiting for the machine");
-  const token = await shownOnce();
-  const [install = "no line"] = /curl .* --token-prompt/u.exec((await ann.form.textContent()) ?? "") ?? [];
-  expect(await server("east").client().get("/bootstrap")).toContain(install);
+  const install = await shownOnce();
+  const [token = "no token"] = /vigot1-[^;]+/u.exec(install) ?? [];
+  expect(await server("east").client().get("/bootstrap")).toContain(install.replace(token, "TEXT"));
   await agent.enrollHere(token, waitTimeoutMs);
   agent.start(["run"], programs.vigo);
   await ann.sees(`${hostname} checked in at west`);

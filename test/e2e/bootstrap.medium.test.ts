@@ -72,25 +72,31 @@ test("AM-11 the script installs the agent, enrolls the machine, and again change
   expect(await run("--token-file deleted.txt")).toMatchObject({ code: 0 });
 });
 
-test("AM-11 the printed lines ask for the token, so that it is no argument of any program", async () => {
+test("AM-11 the printed lines make the token no program's argument, and that of curl needs no terminal", async () => {
   const { folder, agent, prefix } = await machine("asked");
   const made = await cli(server("east"), ["envoys", "token", "create", "*.east.example.com", "--count", "2"]);
   const [line = "false"] = /curl .*/u.exec(made.err) ?? [];
   const [enroll = "false"] = /vigo enroll[^&]*/u.exec(made.err) ?? [];
-  const install = `${line} --root '${agent.root}' --hostname ${agent.hostname}`;
-  writeFileSync(join(folder, "line.sh"), install);
-  expect(await sh("setsid -w sh line.sh", folder)).toMatchObject(saying(2, "needs a terminal"));
+  // Like sudo, this sh passes no variable of the line on.
+  const noting = `#!/bin/sh\necho "$@" >> ${folder}/arguments\nexec env -i PATH="$PATH" /bin/sh "$@"\n`;
+  writeFileSync(join(folder, "sh"), noting, { mode: 0o755 });
+  const run = (typed: string): Promise<Ended> => {
+    writeFileSync(join(folder, "line.sh"), `${typed} --root '${agent.root}' --hostname ${agent.hostname}`);
+    return sh(`PATH='${folder}':$PATH setsid -w /bin/sh line.sh`, folder);
+  };
+  const token = made.out.trim();
+  expect(await run(line.replace("TEXT", ""))).toMatchObject(saying(2, "is empty"));
+  expect(await run(line.replace("TEXT", token))).toMatchObject({ code: 0 });
+  expect(readFileSync(join(folder, "arguments"), "utf8")).toMatch(/^(?![^]*vigot1-)-s -- /u);
+  // For 0.6.0, after whose line a script may cut at --token, and append the token.
+  expect(await run(`${/.* --token/u.exec(line)?.[0]} ${token}`)).toMatchObject({ code: 0 });
   const terminal = openTerminal("sh", process.env, folder);
-  await terminal.press("sh line.sh\n", "Enrollment token: ");
-  await terminal.press("\n", "no token was given");
-  expect(existsSync(prefix)).toBe(false);
-  await terminal.press("sh line.sh\n", "Enrollment token: ");
-  await terminal.press(made.out, `${agent.hostname} is enrolled at`);
   const again = `${prefix}/bin/${enroll} --root '${tempFolder()}' --hostname other.east.example.com`;
   await terminal.press(`${again}\n`, "Enrollment token: ");
   await terminal.press(made.out, "other.east.example.com is enrolled at");
   const uses = await cli(server("east"), ["envoys", "token", "uses", "-", "-o", "name"], made.out);
   expect(uses.out).toBe("asked.east.example.com\nother.east.example.com\n");
+  expect(await cli(server("east"), ["envoys", "token", "revoke", "--yes", "-"], "\n")).toMatchObject({ code: 2 });
   for (const command of ["renew", "revoke"])
     expect(await cli(server("east"), ["envoys", "token", command, "--yes", "-"], made.out)).toMatchObject({ code: 0 });
 });

@@ -100,7 +100,7 @@ describe.skipIf(!canFollowGuides)("the guides", () => {
     const site = new GuideSite(release, ["alpha", "beta", "web1", "vault"]);
     await site.setUpServer("alpha");
     for (const name of ["web1", "vault"]) await site.setUp(name);
-    await site.follow("start/first-hour.md", { fill: { PIN: /sha256\/\/(\S+)'/gu } });
+    await site.follow("start/first-hour.md", { fill: { PIN: /sha256\/\/(\S+)'/gu, TEXT: /^(vigot1-\S+)/gmu } });
     await site.follow("operating/backup.md", { part: "Switch on nightly backups" });
 
     await site.setUpServer("alpha");
@@ -148,7 +148,7 @@ describe.skipIf(!canFollowGuides)("the guides", () => {
     await site.follow(spanner, { part: "See that it worked", words: { multicast: "stream" } });
     await site.follow(spanner, { part: "Each further bolt", words: { west: "north", db: "spare" } });
     const words = { alpha: "east", beta: "north" };
-    const fill = { PIN: /sha256\/\/(\S+)'/gu };
+    const fill = { PIN: /sha256\/\/(\S+)'/gu, TEXT: /^(vigot1-\S+)/gmu };
     for (const part of ["2. Make an enrollment token", "3. Install the agent", "4. Write a policy", "6. Publish it"])
       await site.follow("start/first-hour.md", { part, fill, words });
     site.shellOf("db1")(bootstrapLine(west, "db1.example.com"));

@@ -59,7 +59,7 @@ export function shellOf(machine: SystemdMachine): RootShell {
 /** The line for a new machine as the server tells it, with a token. */
 export function bootstrapLine(server: RootShell, hostname: string): string {
   const said = server(`vigocli envoys token create ${hostname} > token`);
-  return `${/curl .* --token/u.exec(said)?.[0] ?? "false"} ${server("cat token")}`;
+  return /curl .*/u.exec(said)?.[0].replace("TEXT", server("cat token")) ?? "false";
 }
 
 /** Prints the program of each agent that runs. */

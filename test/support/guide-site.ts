@@ -3,7 +3,7 @@
  * that leads nowhere. Agents check in every 20 seconds instead of every five minutes. Commands are typed as they are
  * printed, as root and at a terminal. The reader differs from a person in these ways only:
  *
- *   - it answers every question with yes, and pastes the enrollment token that was printed last;
+ *   - it answers every question with yes;
  *   - it fills in a placeholder, such as TOKEN, from what an earlier command has printed;
  *   - it repeats a command that only looks, until that shows what the page says.
  */
@@ -161,14 +161,10 @@ export class GuideSite {
     });
     let raw = "";
     let answered = 0;
-    let hasPasted = false;
     child.stdout.setEncoding("utf8").on("data", (text: string) => {
       raw += text;
       for (const asked = stripVTControlCharacters(raw).split("● No").length - 1; answered < asked; answered++)
         child.stdin.write("y");
-      if (hasPasted || !raw.includes("Enrollment token: ")) return;
-      hasPasted = true;
-      child.stdin.write(`${this.#valueOf("the token", /^(vigot1-\S+)/gmu)}\n`);
     });
     await once(child, "close");
     const screen = stripVTControlCharacters(raw).replaceAll("\r", "");

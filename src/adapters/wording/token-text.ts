@@ -68,3 +68,11 @@ export function lineWarnings(lines: TokenLines | undefined): string[] {
   const none = "Warning: no line of envoys.vgo matches all names of this token, so its machines may get no policy.";
   return lines === undefined ? [] : [...lines.some.map(partial), ...(lines.all === null ? [none] : [])];
 }
+
+/**
+ * Completes a bootstrap line that ends in `--token`. All users of a machine can read a program's arguments, so the
+ * shell's own `echo` puts the token before the script. Unlike a variable of the environment, that also passes sudo.
+ */
+export function withPipedToken(install: string, token: string): string {
+  return `${install.replace("(grep ", `(echo vigo_token=${token}; grep `)}-piped`;
+}

@@ -132,8 +132,8 @@ async function carryOut(asked: Asked, input: object): Promise<AnswerJson> {
     : unfilteredJson(await answerer.ask(actor.name, givenBy(actor.name, built.value), order));
   const answer = visibleTo(actor.role, whole);
   const { url, tlsPin } = answerer.bootstrap;
-  if (answer.answer === "voucher") return { ...answer, install: installCommand(url(), tlsPin()), canPrompt: true };
-  if (answer.answer === "vouchers") return { ...answer, install: installCommand(url(), tlsPin()) };
+  if (answer.answer === "voucher" || answer.answer === "vouchers")
+    return { ...answer, install: installCommand(url(), tlsPin()) };
   if (answer.answer === "published") return withWarnings(await answerer.questions.withPersons(answer), built);
   return ordersHidden !== null && answer.answer === "journal" ? eventsOnly(answer) : answer;
 }

@@ -1,6 +1,6 @@
 /**
  * The script of `/bootstrap`, for POSIX sh: it installs the agent of this server and enrolls the machine. It is equal
- * for all machines and has no secret; it asks for the token, or takes it from a file or an argument (AM-11).
+ * for all machines and has no secret; the token comes before it in the pipe, from a file or as an argument (AM-11).
  */
 import type { AgentManifest } from "./agent-files.ts";
 import { packagedState } from "./agent-unit.ts";
@@ -8,6 +8,7 @@ import { installFunctions } from "./bootstrap-install.ts";
 import { proxyFunction } from "./bootstrap-proxy.ts";
 import { serviceFunctions } from "./bootstrap-service.ts";
 import { proxyFile } from "../../../adapters/os/proxy-settings.ts";
+import { withPipedToken } from "../../../adapters/wording/token-text.ts";
 
 export interface BootstrapInputs extends AgentManifest {
   /** https://HOST:PORT of this server. */
@@ -27,7 +28,7 @@ export function bootstrapScript({ url, tlsPin, version, files }: BootstrapInputs
 { # In braces, a script that arrives in part is a syntax error, and nothing of it runs.
 # Installs vigo, the agent of Vigo Spanner, from ${url} and enrolls this machine.
 #
-#   ${installCommand(url, tlsPin)}-prompt
+#   ${withPipedToken(installCommand(url, tlsPin), "TEXT")}
 #
 # The pin is what makes this server known, so it is checked in both downloads; no certificate store is asked.
 set -eu
@@ -46,7 +47,7 @@ ${body}}
 }
 
 /**
- * The command that installs the agent on a new machine; `-prompt`, `-file FILE` or a token completes it.
+ * The command that installs the agent on a new machine; `withPipedToken`, `-file FILE` or a token completes it.
  * If curl fails, sh would get no input and the whole pipe would end with 0, so the `grep` step feeds it `exit 1` instead.
  * Users' scripts find this line in the output by its first and its last word.
  */
@@ -78,8 +79,8 @@ runtime=auto
 
 usage() {
   cat <<'END'
-usage: sh -s -- [--token-prompt | --token-file FILE | --token TEXT] [options]
---token-prompt asks at the terminal. With --token, all users of this machine can see the token.
+usage: sh -s -- [--token-piped | --token-file FILE | --token TEXT] [options]
+--token-piped takes it from a line vigo_token=TEXT before this script. With --token, all users here can see it.
 Without a token it only installs, as for an image; the service then enrolls from ${packagedState}/enroll.conf.
   --hostname NAME   the name to enroll, instead of this machine's
   --authors PIN     take only policies of these authors
@@ -151,20 +152,11 @@ absolute() {
 need() {
   [ "$1" -ge 2 ] || fail "$2 needs a value" 2
 }
-# Stdin is this script, so the token is read from the terminal. To be run in a subshell, for its stdin and its traps.
-ask_token() {
-  exec </dev/tty
-  trap 'stty echo; echo >/dev/tty' EXIT
-  trap 'exit 130' INT TERM
-  stty -echo
-  printf 'Enrollment token: ' >/dev/tty
-  read -r token && printf '%s' "$token"
-}
 ${installFunctions}${proxyFunction}${serviceFunctions}while [ $# -gt 0 ]; do
   case "$1" in
     --token) need $# "$1"; token=$2; token_option=$1; shift 2 ;;
     --token-file) need $# "$1"; token_file=$2; token_option=$1; shift 2 ;;
-    --token-prompt) token_option=$1; shift ;;
+    --token-piped) token=\${vigo_token:-}; token_option=$1; shift ;;
     --hostname) need $# "$1"; hostname=$2; shift 2 ;;
     --authors) need $# "$1"; authors=$2; shift 2 ;;
     --prefix) need $# "$1"; prefix=$2; shift 2 ;;
@@ -189,11 +181,6 @@ case "$prefix" in /*) ;; *) fail "--prefix must be an absolute path" 2 ;; esac
 if [ -n "$state" ]; then
   state=$(absolute "$state")
   hold "$state" "choose a folder owned by root with --state"
-fi
-
-if [ "$token_option" = --token-prompt ]; then
-  (: </dev/tty) 2>/dev/null || fail "--token-prompt needs a terminal; use ssh -t, or give --token-file FILE instead" 2
-  token=$(ask_token) && [ -n "$token" ] || fail "no token was given; run the line again, and paste it" 2
 fi
 
 tell_limits

@@ -61,7 +61,6 @@ const madeSchema = answer("voucher", {
   doors: z.array(doorSchema).describe("The bolts that agents may present it to."),
   token: z.string().nullable().describe("The text that agents enroll with."),
   install: z.string().exactOptional().describe("The bootstrap line of this server, up to the token."),
-  canPrompt: z.literal(true).exactOptional().describe("Whether that line takes --token-prompt; not with 0.6.0."),
   isTotal,
   lines: z
     .object({ all: z.string().nullable(), some: strings })

@@ -12,11 +12,14 @@ import {
   unheardRevocationText,
   usedNotes,
   usesText,
+  withPipedToken,
 } from "../../../adapters/wording/token-text.ts";
 import { quoted } from "../../../core/kernel/text.ts";
 import { parsePattern } from "../../../core/pattern/glob.ts";
 import { overlap } from "../../../core/pattern/overlap.ts";
-import { askStatus } from "../members/status.ts";
+import { askStatus, isLastRelease } from "../members/status.ts";
+import type { StatusJson } from "../../../adapters/status/status-json.ts";
+import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { enrollmentTokenLimits } from "../../../core/protocol/enrollment-tokens.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
@@ -317,8 +320,7 @@ function termsOf(signed: SignedEnrollmentToken): NonNullable<VerbInput<"token-re
 }
 
 /** Whether no bolt's patterns share a hostname with this one, and none takes the rest. False outside a spanner, or if unknown. */
-async function isUnowned(session: Session, pattern: string): Promise<boolean> {
-  const status = await askStatus(session).catch(refusalIn);
+function isUnowned(status: StatusJson | Refusal, pattern: string): boolean {
   const wanted = parsePattern(pattern);
   if ("code" in status || status.mode !== "spanner" || !wanted.ok) return false;
   const isShared = (text: string): boolean => {
@@ -359,7 +361,8 @@ async function handOut(
   };
   if (!session.isTable) session.showFacts([], json, shown ?? voucher?.id ?? "");
   for (const warning of lineWarnings(lines)) session.note(warning);
-  if (await isUnowned(session, globOfToken(pattern))) {
+  const status = await askStatus(session).catch(refusalIn);
+  if (isUnowned(status, globOfToken(pattern))) {
     session.note(`Warning: no bolt's patterns match ${pattern}, so enrolling fails unless the hostname is pinned.`);
     session.note(
       "If the name is correct, give a bolt a matching pattern, or let one take the rest (spanner.take_rest).",
@@ -380,7 +383,10 @@ async function handOut(
   session.note(
     `Next, on the machine: vigo enroll${file === null ? "" : ` --token${file}`}${authors} && systemctl start vigo`,
   );
-  // For 0.6.0, whose script cannot ask for the token. The line ends in --token so far.
-  const source = file ?? (answer.canPrompt === true ? "-prompt" : " TEXT");
-  if (install !== undefined) session.note(`Or, to install vigo there too: ${install}${source}${authors}`);
+  if (install === undefined) return;
+  // For 0.6.0, whose script takes no piped token. The line ends in --token so far.
+  const isAppended = file !== null || "code" in status || isLastRelease(status);
+  const line = isAppended ? `${install}${file ?? " TEXT"}` : withPipedToken(install, "TEXT");
+  if (file === null) session.note("In the next line, put the token in place of TEXT.");
+  session.note(`Or, to install vigo there too: ${line}${authors}`);
 }

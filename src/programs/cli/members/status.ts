@@ -48,6 +48,11 @@ export async function askStatus(session: Session): Promise<StatusJson> {
   return (await session.ask("status", {})).status;
 }
 
+/** For 0.6.0: whether the server runs that release. */
+export function isLastRelease({ version }: StatusJson): boolean {
+  return version?.startsWith("0.6.") === true;
+}
+
 /**
  * Prints a matrix: a row for each bolt that was asked, and a column for each bolt that any of them sees. A cell says
  * how long ago the one heard the other. `sight` is a bolt's answer, and null if it gave none.

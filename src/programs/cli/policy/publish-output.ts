@@ -9,6 +9,7 @@
  * stacks/ is the folder that a policy is written in. The "live" version is the one that machines get, and a "tree" is
  * the digest of a policy.
  */
+import { askStatus, isLastRelease } from "../members/status.ts";
 import { changingLines, unableText, unmatchedText } from "../../../adapters/wording/applied-text.ts";
 import { previewLines } from "../../../adapters/status/rollout-text.ts";
 import { InvalidArgumentError, Option, type Command } from "commander";
@@ -71,8 +72,7 @@ export async function deliveryOf(
 export async function despiteFor(session: Session, codes?: readonly Override[]): Promise<{ despite?: Override[] }> {
   if (codes === undefined) return {};
   // For 0.6.0, which would refuse the field. Of the refusals that it waives, only those of vigocli can come there.
-  const { status } = await session.ask("status", {});
-  return status.version?.startsWith("0.6.") === true ? {} : { despite: [...codes] };
+  return isLastRelease(await askStatus(session)) ? {} : { despite: [...codes] };
 }
 
 /** The option --despite, for these refusals. */

@@ -17,7 +17,7 @@ import { ShownOnce, ttlField } from "./shown-once.tsx";
 import type { OrderDefinition } from "./use-order.ts";
 import { useLive } from "../live.ts";
 import { globOfToken, isEphemeralPattern } from "../../../core/pattern/ephemeral.ts";
-import { allowanceText, lineWarnings } from "../../../adapters/wording/token-text.ts";
+import { allowanceText, lineWarnings, withPipedToken } from "../../../adapters/wording/token-text.ts";
 import { usualGroupCount } from "../../../core/protocol/ephemeral.ts";
 
 export const addMachine: OrderDefinition<"token-create"> = {
@@ -86,16 +86,12 @@ function TokenUse({ token, isForGroup }: { token: string; isForGroup: boolean })
     </>
   ) : (
     <>
-      <p>
+      <ShownOnce text={withPipedToken(install, token)}>
         <b>On the new machine,</b> run as root:
-      </p>
-      <Cli>{`${install}-prompt`}</Cli>
-      <ShownOnce text={token} kind="text">
-        When it asks, paste this token:
       </ShownOnce>
       <details>
         <summary>If vigo is installed there already</summary>
-        <Cli>vigo enroll</Cli>
+        <Cli>{`echo ${token} | vigo enroll --token-file -`}</Cli>
       </details>
     </>
   );

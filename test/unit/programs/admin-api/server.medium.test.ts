@@ -406,7 +406,9 @@ test("AM-11 AM-1 the script of bootstrap is open to all, names pin and hash, and
   const { url } = await serve(() => ({ type: "left", row: null, dryRun: false }));
   const script = await raw(`${url}/bootstrap`, { method: "GET" });
   expect(script.status).toBe(200);
-  expect(script.body).toContain("https://east:8443/bootstrap | (grep '^' || echo exit 1) | sh -s -- --token-prompt");
+  expect(script.body).toContain(
+    "https://east:8443/bootstrap | (echo vigo_token=TEXT; grep '^' || echo exit 1) | sh -s -- --token-piped",
+  );
   expect(script.body).toContain(agentFile.sha256);
   expect(script.body).not.toContain(token);
   expect(spawnSync("sh", ["-n"], { input: script.body }).status).toBe(0);
