@@ -22,7 +22,7 @@ import { draftOf, newSalt, signDraft, type Draft } from "./draft.ts";
 import { listAfter, requireNoHalt } from "./list-changes.ts";
 import { fetchLive, fetchVersion, ownStacks, type Fetched } from "./live.ts";
 import { countMachines, groupText } from "./machines.ts";
-import { bodyDigest, freezeWarnings, listChanges, showSigned } from "./release.ts";
+import { freezeWarnings, isOwnPolicy, listChanges, showSigned } from "./release.ts";
 import { makeKey, namedKeys, noKey, publicKeyIn, usualKeys } from "./ssh-keygen.ts";
 import { isLoopback } from "../server/local-server.ts";
 import { newestKnown, remoteServer } from "./memory.ts";
@@ -127,7 +127,7 @@ function requireKnownPolicy(session: Session, { policy, position }: Fetched, { s
     ["same", "newer"].includes(relationOf(position, known));
   if (isSigned || policy.lines.length === 0) return;
   const own = tolerantly(readStacksFolder(ownStacks(session, stacks).folder));
-  if (own.ok && bodyDigest(own.policy) === bodyDigest(policy)) return;
+  if (own.ok && isOwnPolicy(own.policy, policy)) return;
   const message = "The live policy that the bolt sent cannot be verified, so you must review it before signing.";
   const next =
     "repeat the command on a terminal without --yes, " +
@@ -166,8 +166,7 @@ async function noteEffects(
   const signed = `Version ${live.version} is signed as this bolt serves it`;
   if (live.tree === "") session.note("Nothing was published yet, so the first release gives no machine anything.");
   else if (!own.ok) session.note(`${signed}; to read it first: vigocli config pull --stacks stacks`);
-  else if (bodyDigest(own.policy) === bodyDigest(live.policy))
-    session.note(`${signed}; your own stacks/ says the same.`);
+  else if (isOwnPolicy(own.policy, live.policy)) session.note(`${signed}; your own stacks/ says the same.`);
   else
     session.complain(
       `${signed}, unlike yours:\n${await diffText(changedTexts(own.policy, live.policy), serverReader(session))}`,

@@ -31,7 +31,7 @@ import {
   type Fetched,
   type SignedVersion,
 } from "./live.ts";
-import { bodyDigest, release } from "./release.ts";
+import { bodyDigest, isOwnPolicy, release } from "./release.ts";
 
 /** The policy with a new, unsigned release. Its number is the time, and always above that of the live release. */
 function nextDraft({ host }: Session, policy: Policy, { lists, position }: SignedVersion): Draft {
@@ -165,7 +165,7 @@ function requireVouched(
 ): void {
   const { version, policy, position } = sent;
   const own = comparesWithStacks ? tolerantly(readStacksFolder(ownStacks(session, options.stacks).folder)) : null;
-  const isOwn = own?.ok === true && bodyDigest(own.policy) === bodyDigest(policy);
+  const isOwn = own?.ok === true && isOwnPolicy(own.policy, policy);
   const when = position === null || position.number === 0 ? "" : ` at ${wallText(position.number)}`;
   const who = signers.length === 0 ? "none of the current authors" : `${signers.join(" and ")}${when}`;
   const stacks = own?.ok === true ? ` Your own stacks/ says ${isOwn ? "the same" : "something else"}.` : "";

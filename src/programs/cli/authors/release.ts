@@ -72,6 +72,13 @@ export function bodyDigest(policy: Policy): string {
   return policyDigest(encodePolicy(unsigned(policy)));
 }
 
+/** Whether a version is what the user's own folder gives. */
+export function isOwnPolicy(own: Policy, version: Policy): boolean {
+  // For 0.6.0, whose versions have no strict crates.
+  const unmarked = { ...own, crates: own.crates.map(({ isStrict: _, ...crate }) => crate) };
+  return [own, unmarked].map(bodyDigest).includes(bodyDigest(version));
+}
+
 /** Takes the draft through the steps above. If signatures are still missing at the end, it becomes a proposal. */
 export async function release(session: Session, order: ReleaseOrder): Promise<Published | null> {
   const { live, draft, options, folder, rollback } = order;

@@ -1,10 +1,14 @@
 /** What a bolt can get signed by `authors init`, and how far lists may run ahead of machines. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { encodePolicy, withPlan } from "../../../../src/core/policy/codec.ts";
 import type { Policy } from "../../../../src/core/policy/policy.ts";
 import { anna, eve, firstList, listOf, policySaying, released, spare } from "../../../support/authors.ts";
 import { envoyReport, json, runAt } from "../../../support/cli-world.ts";
 import { haltedRollout } from "../../../support/sample-rollout.ts";
+import { served } from "../../../support/stacks-texts.ts";
+import { tempFolder } from "../../../support/temp-folder.ts";
 
 async function init(options: string, isOn: boolean, live: Policy): Promise<string> {
   const authors = json({ type: "authors", isOn, signing: null });
@@ -21,6 +25,22 @@ test.each([
 
 test("AU-19 the first authors do not sign unread either", async () => {
   expect(await init("--yes", false, policySaying("evil"))).toContain("review it before signing");
+});
+
+test("AU-19 an unchanged folder vouches for its version of 0.6.0, which has no strict crates", async () => {
+  const texts = {
+    "envoys.vgo": '- {match: "*", crates: [app]}',
+    "configcrates/app.vgo": 'resources: [{file: /a, content: "{{ envoy.address }}"}]',
+  };
+  const folder = tempFolder();
+  mkdirSync(join(folder, "configcrates"));
+  for (const [path, text] of Object.entries(texts)) writeFileSync(join(folder, path), text);
+  const { policy } = served(texts);
+  expect(policy.crates[0]?.isStrict).toBe(true);
+  const old = { ...policy, crates: policy.crates.map(({ isStrict: _, ...crate }) => crate) };
+  for (const live of [policy, old])
+    expect(await init(`--yes --stacks ${folder}`, false, live)).not.toContain("review it before signing");
+  expect(await init(`--yes --stacks ${folder}`, false, { ...old, crates: [] })).toContain("review it before signing");
 });
 
 test("AU-19 a bolt that denies its authors gets no successor of their list", async () => {
