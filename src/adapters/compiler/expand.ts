@@ -17,7 +17,7 @@ import { resourceLimits } from "../../core/policy/resource-limits.ts";
 import { resourceId, type Resource } from "../../core/policy/resource.ts";
 import type { Notation } from "../../core/policy/variable-value.ts";
 import type { Path, Problem } from "../yaml/problem.ts";
-import { ItemKeys } from "./item-keys.ts";
+import { ItemKeys, type GivenKeys } from "./item-keys.ts";
 import { loadCrate, problemsMax, type LoadedCrate } from "./check.ts";
 import { hasBraces, usedNamesOf, namesOfCondition, type UsedNames, type Written } from "./entries.ts";
 import type { StacksFiles } from "./files.ts";
@@ -29,7 +29,6 @@ import {
   beginningsOf,
   isItemName,
   readerOf,
-  type Place,
   type Reader,
   Scope,
   type CrateValues,
@@ -82,7 +81,7 @@ interface ReadStacks {
   readonly warnings: Problem[];
   readonly secrets: StacksSecrets;
   /** Gets, for each entry with `each`, the keys of its items. */
-  readonly itemKeys: Map<Written, ReadonlyMap<string, Place>>;
+  readonly itemKeys: Map<Written, GivenKeys>;
 }
 
 /** What the crates of a policy share while they are expanded. */

@@ -5,16 +5,18 @@
 import { closestWord } from "../../core/kernel/text.ts";
 import type { Complaint } from "../yaml/problem.ts";
 import { namesOfCondition, type Written } from "./entries.ts";
-import { isItemName, type Place, type Scope, type Value } from "./values.ts";
+import { isItemName, type Scope, type Value } from "./values.ts";
 
 /** The most keys among which a suggestion is looked for. */
 const keysMax = 200;
 const message =
   "No item has this key, so it is empty for all of them. Correct it; if it is optional, write it out in one item.";
 
+/** The keys of the items, each with the entries of the first item that has it. */
+export type GivenKeys = Map<string, ReadonlyMap<string, Value>>;
+
 export class ItemKeys {
-  /** The keys of the items, each with a place where it stands. */
-  readonly given: Map<string, Place> = new Map();
+  readonly given: GivenKeys = new Map();
   readonly #testedButUnseen: Set<string>;
   readonly #seen = new Set<string>();
   #hasItems = false;
@@ -27,8 +29,8 @@ export class ItemKeys {
   see(item: Value | undefined, scope: Scope): void {
     const own =
       item?.type === "map" && [...item.entries.keys()].join() === "key,value" ? item.entries.get("value") : item;
-    for (const [key, { place }] of own?.type === "map" && this.given.size < keysMax ? own.entries : [])
-      if (!this.given.has(key)) this.given.set(key, place);
+    if (own?.type === "map" && this.given.size < keysMax)
+      for (const key of own.entries.keys()) if (!this.given.has(key)) this.given.set(key, own.entries);
     if (item === undefined || this.#testedButUnseen.size === 0) return;
     this.#hasItems = true;
     for (const name of this.#testedButUnseen)

@@ -67,7 +67,7 @@ import { resolveRequires } from "./requires.ts";
 import { SharedValues } from "./shared-values.ts";
 import { smallerPolicy } from "./sources.ts";
 import { dropUnread, linesOfEntries, withLayersNote, type Entry, type PlacedLine } from "./layers.ts";
-import type { Place } from "./values.ts";
+import type { GivenKeys } from "./item-keys.ts";
 import { withAssertionsDecided } from "./assertions.ts";
 import { idleLogic, reviewSources } from "./review/logic.ts";
 import { straySecrets } from "./stray-secrets.ts";
@@ -136,7 +136,7 @@ interface ReadFiles {
   readonly unexpanded: Map<string, UnexpandedCrate>;
   /** For each expanded crate, how its resources were made. */
   readonly made: Map<string, readonly MadeFrom[]>;
-  readonly itemKeys: Map<Written, ReadonlyMap<string, Place>>;
+  readonly itemKeys: Map<Written, GivenKeys>;
   /** Names of the crates with problems. */
   readonly unread: Set<string>;
   readonly secrets: StacksSecrets;

@@ -10,7 +10,8 @@ import type { LoadedCrate } from "../check.ts";
 import type { Written } from "../entries.ts";
 import type { UnexpandedCrate } from "../expand.ts";
 import type { StacksFiles } from "../files.ts";
-import { beginningsOf, type Place } from "../values.ts";
+import { beginningsOf } from "../values.ts";
+import type { GivenKeys } from "../item-keys.ts";
 
 interface ReadStacks {
   readonly crates: ReadonlyMap<string, LoadedCrate>;
@@ -18,7 +19,7 @@ interface ReadStacks {
   readonly requires: ReadonlyMap<string, readonly string[]>;
   readonly made: ReadonlyMap<string, readonly { readonly entry: number }[]>;
   readonly secrets: { readonly names: ReadonlySet<string> };
-  readonly itemKeys: ReadonlyMap<Written, ReadonlyMap<string, Place>>;
+  readonly itemKeys: ReadonlyMap<Written, GivenKeys>;
 }
 
 /**
@@ -124,7 +125,7 @@ function readersOfItems({ each }: Written, all: readonly Reader[]): Reader[] {
   return [...found];
 }
 
-function unreadKeys(keys: ReadonlyMap<string, Place>, code: string): { message: string; isMistake: boolean }[] {
+function unreadKeys(keys: GivenKeys, code: string): { message: string; isMistake: boolean }[] {
   const takesWhole = /\bitem(?:\.value)?\s*(?:[|}%-]|\[[^"'])|[:,]\s*item\b(?!\.)|\|\s*(?:json|yaml)\b/u.test(code);
   const isRead = (key: string): boolean =>
     new RegExp(`[."']${key.replace(/[^\w\s-]/gu, ".")}(?![\\w-])`, "u").test(code);
@@ -132,10 +133,12 @@ function unreadKeys(keys: ReadonlyMap<string, Place>, code: string): { message: 
   return [...(takesWhole ? [] : keys)]
     .filter(([key]) => !isRead(key))
     .slice(0, warningsMax)
-    .map(([key, place]) => {
-      const meant = key === "state" && read.includes("ensure") ? "ensure" : closestWord(key, read);
+    .map(([key, item]) => {
+      // Beside `uid`, `gid` is no typo.
+      const lacked = read.filter((one) => !item.has(one));
+      const meant = key === "state" && lacked.includes("ensure") ? "ensure" : closestWord(key, lacked);
       const advice = meant === undefined ? `Use it as item.${key}` : `The crate reads ${meant}; make the two agree`;
-      const message = `Nothing reads the key ${key} of the item at ${place()}, so it has no effect. ${advice}, or take it out.`;
+      const message = `Nothing reads the key ${key} of the item at ${item.get(key)?.place() ?? ""}, so it has no effect. ${advice}, or take it out.`;
       return { message, isMistake: meant !== undefined };
     });
 }

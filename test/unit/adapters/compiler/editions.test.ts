@@ -88,3 +88,10 @@ test("other mistakes are refused too, and only warned of with edition 1, so that
     expect(remarks(head + text)).toEqual([expect.stringMatching(/CONFIG_INVALID .* always holds/u)]);
   expect(remarks(`edition: 1\n${text}`)).toEqual([expect.stringMatching(/^warning .* always holds/u)]);
 });
+
+test("a key of an item is no typo of one that the item has too", () => {
+  const crate = (item: string): string =>
+    `edition: 2\nresources: [{user: "{{ item.name }}", uid: "{{ item.uid | default: omit }}", each: [${item}]}]`;
+  expect(remarks(crate("{name: a, uid: 1500, gid: 1500}"))).toEqual([expect.stringMatching(/^warning .*key gid/u)]);
+  expect(remarks(crate("{name: a, uuid: 1500}"))).toEqual([expect.stringMatching(/CONFIG_INVALID .*reads uid/u)]);
+});
