@@ -20,6 +20,8 @@ variables:
   short: "{{ envoy.hostname | split: '.' | first }}"
   is_primary: "{{ envoy.hostname == primary }}"
   mine: "{{ keys[envoy.hostname] }}"
+  picked: "{{ keys[primary] }}"
+  pems: {a: "{{ pem }}"}
   pem: "-----BEGIN PRIVATE KEY-----\\n${"A".repeat(64)}\\n-----END PRIVATE KEY-----\\n"
 resources:
 `;
@@ -28,6 +30,7 @@ const file = (content: string, more = {}): object => ({ file: "/f", mode: "0600"
 const when = (test: string, content = "{{ pw }}"): object => file(content, { when: test });
 const template = (content: string): object => file(content, { template: true });
 const forDb1 = 'envoy.hostname == "db1.example.com"';
+const stages = `- {match: "p*", crates: [app], variables: {primary: db2.example.com}}\n${on("*")}`;
 
 function remarks(resources: object, lines = on("*.example.com")): readonly string[] {
   const entries = [resources].flat().map((one) => `  - ${JSON.stringify(one)}\n`);
@@ -71,7 +74,7 @@ test.each<[string, object, string?]>([
   ["an address on two lines", when('envoy.address == "10.0.0.1"'), on("db1.example.com", "web1.example.com")],
   ["two of three hosts", when("envoy.hostname in ids"), on("db[1-3].example.com")],
 ])("SC-14 a secret that is picked by %s is refused", (_, resources, lines) => {
-  const refusal = /^stacks\/configcrates\/app.vgo:16:5 CONFIG_INVALID resources\[0\]: This picks .* at stacks\/envoys/u;
+  const refusal = /^stacks\/configcrates\/app.vgo:18:5 CONFIG_INVALID resources\[0\]: This picks .* at stacks\/envoys/u;
   expect(remarks(resources, lines)).toEqual([expect.stringMatching(refusal)]);
 });
 
@@ -92,7 +95,12 @@ test.each<[string, object, string?]>([
   ["a look-up beside it in a template", template("{{ ids[envoy.hostname] }} {{ db.password }}")],
   ["a loop beside it", template("{% for one in ids %}{% if one[0] != me %}a{% endif %}{{ pw }}{% endfor %}")],
   ["both branches", template(`{% if ${forDb1} %}a {{ pw }}{% else %}b {{ pw }}{% endif %}`)],
-  ["a branch of a variable", template("{{ short }}{% if is_db %}{{ pw }}{% endif %}")],
+  ["a branch of a fact that no sample has", template("{% if envoy.processors > 64 %}{{ pw }}{% endif %}")],
+  ["a loop over all secrets", template("{% for one in keys %}{{ one[1] | base64_encode }}{% endfor %}")],
+  ["a private key with a filter", template("{% unless is_db %}{{ pem | indent: 2 }}{% endunless %}")],
+  ["a private key in a map", template("{{ pems.a | base64_encode }}")],
+  ["a map that the line gets anyway", [template("{{ keys[primary] }}"), file("{{ key2 }}", { file: "/g" })]],
+  ["a look-up by a variable, in a variable", template("{{ picked }}"), stages],
   ["a branch of a system", template('{{ short }}{% if envoy.system == "ubuntu" %}{{ pw }}{% endif %}')],
   ["the line of that host", when(forDb1), on("db1.example.com")],
   ["that in a template", template("{{ only[envoy.hostname] }}"), on("db1.example.com")],
@@ -105,6 +113,43 @@ test.each<[string, object, string?]>([
   expect(remarks(resources, lines)).toEqual([]);
 });
 
+test.each<[string, object, string?]>([
+  ["a look-up by a variable", template("{{ keys[primary] }}"), stages],
+  ["that on the only line", template("{{ keys[primary] }}")],
+  ["that beside a name", template("{{ short }} {{ keys[primary] }}")],
+  ["that beside a fact", template("{{ envoy.memory_mb | times: 2 }} {{ keys[primary] }}"), stages],
+  ["a branch of a variable", template("{% if is_db %}{{ pw }}{% endif %}")],
+  [
+    "a loop with a test",
+    template("{% for one in keys %}{% if one[0] == primary %}{{ one[1] }}{% endif %}{% endfor %}"),
+  ],
+  ["the names of a map", template("{{ keys | keys | join }}")],
+  ["a private key", template("{% if is_db %}{{ pems.a }}{% endif %}")],
+])("SC-14 a template that is sent a secret and does not print it is refused: %s", (_, resources, lines) => {
+  expect(remarks(resources, lines)).toEqual([expect.stringMatching(/18:5 .* does not print .*keys\[stage\]/u)]);
+});
+
+/** A long text counts as about 170,000 steps, and takes no time to make. */
+const work = '{% assign a = "ab" %}{% for one in (1..22) %}{% assign a = a | append: a %}{% endfor %}';
+
+test("SC-14 a template that takes much work is still tried on each line", () => {
+  const sent = template(`${work}{% if me == primary %}{{ pw }}{% endif %}`);
+  const own = ["a", "b", "c"].map((one) => `- {match: ${one}, crates: [app], variables: {primary: ${one}}}\n`).join("");
+  expect(remarks(sent, own)).toEqual([]);
+  expect(remarks(sent, own + on("d"))).toEqual([expect.stringContaining("every machine of the line d ")]);
+});
+
+test("SC-14 a template that takes too much work to try is refused, unless it prints the secret outside of all tags", () => {
+  const lines = Array.from(
+    { length: 20 },
+    (_, at) => `- {match: h${at}, crates: [app], variables: {primary: h${at}}}\n`,
+  );
+  expect(remarks(template(`${work}{% if primary %}{{ pw }}{% endif %}`), lines.join(""))).toEqual([
+    expect.stringContaining("takes too long"),
+  ]);
+  expect(remarks(template(`${work}{{ primary }}{{ pw }}`), lines.join(""))).toEqual([]);
+});
+
 test("SC-14 the line that the refusal proposes keeps the secret from the other machines", () => {
   const [refusal] = remarks(when(forDb1));
   expect(refusal).toContain("the secret pw");
@@ -115,6 +160,15 @@ test("SC-14 the line that the refusal proposes keeps the secret from the other m
   });
   expect(JSON.stringify(sentTo(live, "db1.example.com"))).toContain("for-the-database");
   expect(sentTo(live, "web1.example.com")).toEqual([]);
+});
+
+test("SC-14 a variable that picks from a map keeps the other secrets from the template's machines", () => {
+  const live = served({
+    "envoys.vgo": stages,
+    "configcrates/app.vgo": `${head}  - ${JSON.stringify(template("{{ picked }}"))}\n`,
+  });
+  expect(JSON.stringify(sentTo(live, "t1"))).toContain("first-of-the-keys");
+  expect(JSON.stringify(sentTo(live, "t1"))).not.toContain("second-of-the-keys");
 });
 
 test("SC-14 a checkout without the secret gets the same refusal, and a base or a crate for one machine none", () => {
