@@ -302,7 +302,7 @@ function usesOn(identity: Identity, sent: Sent, isFirst: boolean): Uses {
   const holds = isWantedHere(filled);
   const wanted = (secret: string): boolean => holds || failures.some((message) => !isInMap(secret, message, values));
   if (template === null || resource.kind !== "file") return { wanted, rendered: () => undefined };
-  const render = (changed?: string): string[] | string => {
+  const render = (changed?: string, another = ""): string[] | string => {
     const secrets = secretsOf(resource).flatMap(namesIn);
     const valueIn = (name: string): string | undefined =>
       secrets.includes(name) && valueOf(name, values) === changed ? another : values.get(name);
@@ -322,6 +322,8 @@ function usesOn(identity: Identity, sent: Sent, isFirst: boolean): Uses {
   let usual: ReturnType<typeof render> | undefined;
   const rendered = (secret: string): boolean | undefined => {
     if (sent.printed.includes(secret)) return true;
+    // The frame of a key around a variable stands in no file as it is.
+    if (sent.secrets.get(secret) === undefined && /\{[{%]/u.test(secret)) return undefined;
     if (isOverworked(sent)) return false;
     if (!isFirst && isTriedOnce(sent)) return undefined;
     usual ??= render();
@@ -329,12 +331,11 @@ function usesOn(identity: Identity, sent: Sent, isFirst: boolean): Uses {
     // A short secret may stand in a file by chance, and a made-up name may be taken from a secret.
     const isTelling = secret.length > 11 && !Object.values(identity).join().includes(secret);
     if (isTelling && usual.some((file) => file.includes(secret))) return true;
-    return JSON.stringify(render(secret)) !== JSON.stringify(usual);
+    // A template may also test whether a secret is empty.
+    return ["Another value", ""].some((other) => JSON.stringify(render(secret, other)) !== JSON.stringify(usual));
   };
   return { wanted, rendered };
 }
-
-const another = "Another value";
 
 /** By the variables as JSON. Many lines give a template the same ones. */
 const outcomesOf = memoized((template: Template) =>

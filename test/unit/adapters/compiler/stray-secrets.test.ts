@@ -96,6 +96,7 @@ test.each<[string, object, string?]>([
   ["a loop beside it", template("{% for one in ids %}{% if one[0] != me %}a{% endif %}{{ pw }}{% endfor %}")],
   ["both branches", template(`{% if ${forDb1} %}a {{ pw }}{% else %}b {{ pw }}{% endif %}`)],
   ["a branch of a fact that no sample has", template("{% if envoy.processors > 64 %}{{ pw }}{% endif %}")],
+  ["a test for an empty secret", template("{% if pw %}auth on{% endif %}")],
   ["a loop over all secrets", template("{% for one in keys %}{{ one[1] | base64_encode }}{% endfor %}")],
   ["a private key with a filter", template("{% unless is_db %}{{ pem | indent: 2 }}{% endunless %}")],
   ["a private key in a map", template("{{ pems.a | base64_encode }}")],

@@ -40,7 +40,7 @@ test("AU-19 an unchanged folder vouches for its version of 0.6.0, which has no s
   const old = { ...policy, crates: policy.crates.map(({ isStrict: _, ...crate }) => crate) };
   for (const live of [policy, old])
     expect(await init(`--yes --stacks ${folder}`, false, live)).not.toContain("review it before signing");
-  expect(await init(`--yes --stacks ${folder}`, false, { ...old, crates: [] })).toContain("review it before signing");
+  expect(await init(`--yes --stacks ${folder}`, false, { ...old, sources: [] })).toContain("review it before signing");
 });
 
 test("AU-19 a bolt that denies its authors gets no successor of their list", async () => {
