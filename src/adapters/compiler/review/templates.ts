@@ -35,7 +35,7 @@ function mayMistakeArch(resource: Resource): boolean {
 function archRemark(resource: Resource): Remark {
   const message =
     "envoy.arch is x64 on the machines that Debian calls amd64 and uname x86_64. For Debian's names, " +
-    "write envoy.architecture.";
+    "write envoy.architecture. If x64 is meant, write that word in the resource, as in a comment of its file.";
   const ofOthers = /amd64|x86_64|aarch64|\[arch=|^Architectures:|\.deb\b/mu;
   return { message, isMistake: resource.kind === "apt_repository" || ofOthers.test(textsOf(resource).join("\n")) };
 }
