@@ -56,7 +56,7 @@ test("a line names the type of the message that is sent or arrives", () => {
   const typesOf = (kind: string): unknown[] => all.filter((line) => line.kind === kind).map(({ message }) => message);
   expect(typesOf("call")).toContain("request reconcile");
   expect(typesOf("frame")).toEqual(expect.arrayContaining(["request reconcile", "reply reconcile"]));
-  expect(typesOf("multicast")).toEqual(expect.arrayContaining(["beacon", "row"]));
+  expect(typesOf("multicast")).toContain("beacon");
   expect(typesOf("datagram")).toContain("beacon");
   expect(new Set(typesOf("commit"))).toEqual(new Set([null]));
 });

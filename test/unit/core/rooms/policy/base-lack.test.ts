@@ -56,6 +56,8 @@ function saidOf(verdict: Verdict, on = "b1"): object {
 
 test("WV-101 a preview has the lost base of its rollout, and counts the machines that the rollout judges", () => {
   const verdict = play(...lost, staged("130s"));
+  // The answer waits for b2, which is still asking for the lost version.
+  advance(verdict, 5);
   const preview = previewOf(verdict);
   expect(preview).toMatchObject({ base: 2, lacksBase: true, unchanged: 0 });
   const baseLack = { version: 2, file: null };
