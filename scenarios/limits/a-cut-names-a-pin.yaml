@@ -1,6 +1,6 @@
 name: a cut names a pin that the orphaned bolt lacks
 about: A removed bolt is restored, and admits another. The new bolt is shown no pin, so it cannot tell where the cut lies.
-seed: 52548
+seed: 2
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: false, peers: {standby: b2, sync: none, journal: 2KiB}}, b2: {standalone: false}}}
 settle: 2m50s
 steps:

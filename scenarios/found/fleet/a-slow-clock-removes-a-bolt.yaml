@@ -9,5 +9,5 @@ steps:
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 12s, do: make-token, on: b2, as: group, hostnames: "web-{id}.group.b3.example.com", uses: 100}
   - {at: 14s, do: enroll-with, enrollment_token: group, envoys: 5, hostname: "{id}"}
-  - {at: 1m20s869ms, fault: one-way, from: b2, to: b1, until: 1m56s}
+  - {at: 1m23s, fault: one-way, from: b2, to: b1, until: 1m56s}
   - {at: 1m22s629ms, do: remove, on: b1, bolt: b3}

@@ -1,6 +1,6 @@
 name: a restored bolt publishes below its lost version
 about: The lost version stays the newest. The history calls it missing, and the check of the policy fails.
-seed: 140005086
+seed: 3
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {tier2: 7s}}}
 settle: 2m50s
 steps:

@@ -1,7 +1,7 @@
 name: a standby keeps a file that the next version names
 about: >-
   Only the oldest kept version names one of the files, and the publish that displaces it names it again. The primary finds it
-  at its standby, which must not delete it while it fetches the new policy.
+  at its standby, which must not delete it while it fetches the new policy. So the answer waits for no transfer.
 catches: files-go-before-the-newest-policy-is-here
 seed: 6
 bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b1: {peers: {standby: b2, sync: one}}}}
@@ -30,4 +30,6 @@ steps:
   - {at: 49s, do: publish-crates, on: b1, says: version 19, lines: [{match: "*", crates: [assets]}], edition: 2}
   - {at: 50s, do: publish-crates, on: b1, says: version 20, lines: [{match: "*", crates: [assets]}], edition: 2}
   - {at: 59s, fault: delay, from: b2, to: b1, by: 300ms, until: 65s}
-  - {at: 1m, do: publish-crates, on: b1, says: again, lines: [{match: "*", crates: [assets]}]}
+  - {at: 1m, id: again, do: publish-crates, on: b1, says: again, lines: [{match: "*", crates: [assets]}]}
+expect:
+  - {at: 61400ms, expect: {answer: again, is: [published], confirmed: true}}

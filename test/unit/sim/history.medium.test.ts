@@ -97,7 +97,7 @@ test.each(["mtu, bytes: 10", "loss, share: 100%", "corrupt, share: 100%"])("hear
 });
 
 test("the row of a policy comes, and its contents do not", () => {
-  const { history } = recorded(["at: 5s, fault: stream-cut, from: b3", publish]);
+  const { history } = recorded(["at: 12s, fault: stream-cut, from: b3", publish]);
   expect(openQuestions(history, 20e6)[0]?.who).toBe("b3");
   expect(answer(history, "b3", "policy", 20)).toMatch(/^b3 does not serve.*no stream to b1, b2: [^\n]*"stream-cut/su);
 });
