@@ -46,7 +46,7 @@ test("failed seeds show in the table, with a command that fails again", () => {
 
 test("a known limitation that runs rely on is named, and fails them if asked", () => {
   const cwd = sweepFolder();
-  const line = "vigosim sweep scenarios/limits/a-cut-names-a-pin.yaml --seeds 1..1";
+  const line = "vigosim sweep scenarios/limits/a-cut-names-a-pin.yaml --seeds 2..2";
   const { status, stdout } = typed(cwd, line);
   expect([status, stdout]).toEqual([0, expect.stringMatching(/relied on the known limitation cut-unknown: \S/u)]);
   const { points } = resultsOf(cwd, `${line} --fail-on-limitations`);

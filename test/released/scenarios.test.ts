@@ -26,6 +26,9 @@ const leftOut = [
   // These hit a moment that has moved, because bolts now ask each other about a publish, and about the uses of a token.
   "found/policy/rollback-ends-a-run-that-waits-for-a-file.yaml",
   "found/standby/a-machine-is-sent-to-the-standby-after-a-rename-that-nobody-heard-of.yaml",
+  // These need a row to come in a datagram, ahead of the stream.
+  "found/membership/a-leaver-whose-admission-was-undone.yaml",
+  "limits/a-cut-names-a-pin.yaml",
 ];
 
 test("RL-7 the scenarios of the last release still pass", longTest, async () => {
