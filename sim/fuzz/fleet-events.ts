@@ -195,6 +195,28 @@ const targetAway: EventGenerator = ({ actors, random, nowMs }) => {
   ];
 };
 
+/** Machines that stay off to the end are moved, perhaps on or back again, and servers may restart. */
+const movedWhileOff: EventGenerator = ({ actors, random, nowMs }) => {
+  const source = random.pick(actors.members());
+  const { name: bolt } = source;
+  const { name: to } = random.pick(actors.others(source));
+  const at = (laterMs: number, event: EventInput): TimedEvent => ({ atMs: nowMs + laterMs, event });
+  const hostname = `off${nowMs}-{n}.${bolt}.example.com`;
+  const reassign = { do: "reassign", on: to, envoy: hostname.replace("{n}", "1"), from: bolt, to } as const;
+  const drain = (laterMs: number, drained: string): TimedEvent[] => [
+    at(laterMs, { do: "drain", on: drained, bolt: drained, rate: 50 }),
+    at(laterMs + 10_000, { do: "drain-order", on: drained, bolt: drained, order: "activate" }),
+  ];
+  const restarted = [bolt, to].filter(() => random.percent(40));
+  return [
+    at(0, { do: "enroll", on: bolt, envoys: 2, hostname }),
+    at(40_000, { fault: "agent-crash", envoys: `off${nowMs}-*` }),
+    ...random.pick([[at(45_000, reassign)], drain(45_000, bolt)]),
+    ...restarted.map((name) => at(random.pick([45_100, 46_300, 58_000]), { fault: "restart", bolt: name })),
+    ...random.pick([[], [at(65_000, { do: "rebalance", on: bolt })], drain(65_000, to)]),
+  ];
+};
+
 /** The target of a rebalance or a drain cannot take a machine at first. */
 const targetRefuses: EventGenerator = ({ actors, random, nowMs, faultsEndMs }): EventGroup | null => {
   const source = random.pick(actors.idle(nowMs));
@@ -315,7 +337,7 @@ export const fleetTheme: Theme = () => ({
     agentsFail,
     agentsRestored,
   ],
-  epilogues: [targetAway],
+  epilogues: [targetAway, movedWhileOff],
 });
 
 /** A hostname pattern for one agent, for those of one bolt, or for all. */

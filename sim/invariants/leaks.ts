@@ -34,8 +34,8 @@ export function isTakenBack(server: SimProcess, { id }: SimEnvoy): boolean {
   return isRemembered(server.bolt()?.ledger.get(id));
 }
 
-/** These outlast a machine on purpose, and have bounds: who has vanished, waited to be admitted, moved, or was upgraded. */
-const lasting = /^rooms\.(?:envoys\.ephemeral\.losses|envoys\.unconfirmed|envoys\.moving\.known|upgrades)/u;
+/** These outlast a machine on purpose, and have bounds: who has vanished, waited to be admitted, or was upgraded. */
+const lasting = /^rooms\.(?:envoys\.ephemeral\.losses|envoys\.unconfirmed|upgrades)/u;
 
 /** The first collection in the bolt's state that has an entry for one of the machines; null if none has. */
 export function memoryOf(server: SimProcess, envoys: readonly SimEnvoy[]): string | null {

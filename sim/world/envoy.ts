@@ -124,8 +124,6 @@ export class SimEnvoy implements AgentPorts {
   saved: SavedEnrollment | null = null;
   /** The bolt at the other end of its open stream. */
   servedBy: Bolt | null = null;
-  /** Whether its disk was ever put back to before an adoption. */
-  hasForgottenAdoption = false;
   #servedAt: SimProcess | null = null;
   /**
    * What the oracles know of the last check-in that a bolt served: the placement that the agent presented, the
@@ -326,9 +324,7 @@ export class SimEnvoy implements AgentPorts {
   /** Replaces the disk while the agent is down. The last served placement is forgotten, as the disk may be older. */
   restore(disk: AgentDisk): void {
     this.servedPlacement = null;
-    const fence = this.placement()?.fence ?? 0;
     Object.assign(this, disk);
-    this.hasForgottenAdoption ||= (this.placement()?.fence ?? 0) < fence;
     this.#context.onAgent(this, "is restored");
   }
 

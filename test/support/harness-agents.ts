@@ -70,7 +70,7 @@ export function boltAfterHandOvers(
     harness.responders.set(target, ({ request, end }) => {
       if (request.type !== "arrived") return;
       const envoys = request.envoys.map(({ envoy }) => envoy).filter(hasCome);
-      end({ ok: true, reply: { type: "arrived", envoys } });
+      end({ ok: true, reply: { type: "arrived", envoys, listed: [] } });
     });
   }
   return { harness, bolt };

@@ -29,13 +29,4 @@ export const clones = {
     oracles: ["R1"],
     pages: ["docs/policy/rollouts.md"],
   },
-  "clone-began-move": {
-    title: "a move that a clone began outlives the clone",
-    explanation:
-      "If a clone of a bolt begins to move machines and is then shut down, other bolts may count these machines as " +
-      "moving and offline for up to 15 minutes, although the original serves them.",
-    shownBy: [],
-    whyNotShown: "It passes by itself.",
-    oracles: ["P10", "P11"],
-  },
 } as const satisfies Record<string, Limitation>;

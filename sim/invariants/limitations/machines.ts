@@ -50,14 +50,6 @@ export const machines = {
     whyNotShown: "Nothing is to be done: one bolt serves the machine either way.",
     oracles: ["P1", "P2"],
   },
-  "interrupted-move": {
-    title: "a hand-over that broke off looks like a move",
-    explanation:
-      "After an interrupted move, the machine is listed as moving whenever the target bolt cannot reach the " +
-      "machine's current bolt. Repair the link between the two bolts.",
-    shownBy: ["peer NAME", "isolation"],
-    oracles: ["P4", "P5"],
-  },
   "drain-misses-arrivals": {
     title: "a drain does not wait for a machine that may never come",
     explanation:

@@ -34,8 +34,8 @@ export const restores = {
     explanation:
       "A restored bolt fetches its later list of machines from the first peer that answers, and counts those that " +
       "are new to it as offline. It does not count a machine that was still expected or had moved away at the time " +
-      "of the backup, or that is on no such list, until that machine checks in. One that was moving to the bolt " +
-      "stays listed as moving, but takes no seat of the bolt's license. A standalone server gets no list, and a " +
+      "of the backup, or that is on no such list, until that machine checks in. " +
+      "A standalone server gets no list, and a " +
       "peer has one only if it has heard from the bolt since the bolt's last start before the restore.",
     shownBy: [],
     whyNotShown: "It passes when the machine checks in. Without a peer's copy, no server can know.",
@@ -111,18 +111,6 @@ export const restores = {
       "The machine looks switched off. `envoys list --reachability offline` lists it, and the check `fleet` " +
       "warns only above `checks.offline_share`.",
     oracles: ["I8"],
-  },
-  "restored-while-moving": {
-    title: "a machine that is restored on its way stays listed as moving",
-    explanation:
-      "If you restore a machine from an image while an adopter is handing it on, it may return to its first bolt " +
-      "and also stay listed as moving. A drain of the adopter then keeps waiting for it. Remove the machine and " +
-      "enroll it again.",
-    shownBy: [],
-    whyNotShown:
-      "The machine looks switched off on its way. `envoys list --reachability offline` lists it, and the check " +
-      "`fleet` warns only above `checks.offline_share`.",
-    oracles: ["P5", "P7", "P10", "P11"],
   },
   "run-reported-again": {
     title: "a restored or cloned agent reports a run again",

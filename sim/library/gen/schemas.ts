@@ -1678,6 +1678,7 @@ export type Status = {
       readonly diverged: number;
       readonly offline: number;
     };
+    /** The machines for which its drain still waits; with 0 it can be switched off. Left out without a drain. */ readonly awaited?: number;
     /** The age of its newest heartbeat; null without one, 0 for this bolt. */ readonly ageMs: number | null;
     /** The age of the copy of its fleet; null without one, 0 for this bolt. */ readonly rowsAgeMs: number | null;
     readonly staleAfterMs: number;
@@ -1947,7 +1948,7 @@ export type Status = {
       /** Further lines, where one sentence cannot name all that is wrong. */ readonly details?: ReadonlyArray<string>;
     } | null;
   };
-  /** Envoys between two bolts, which are in no bolt's counters. */ readonly moving?: number;
+  /** Envoys that have yet to check in at their new bolt, whose counters have them. */ readonly moving?: number;
   /** The moving envoys that were offline or have not arrived for 2.5 check-in intervals, by last state, unless they have signed off. */ readonly overdue?: {
     readonly envoys: number;
     readonly converged: number;
@@ -1958,7 +1959,7 @@ export type Status = {
     readonly diverged: number;
     readonly offline: number;
   };
-  /** All moving envoys by the bolt that they move to, at which lists have them. */ readonly arriving?: ReadonlyArray<{
+  /** All moving envoys by their new bolt. */ readonly arriving?: ReadonlyArray<{
     readonly bolt: string;
     readonly name: string;
     readonly counters: {

@@ -185,15 +185,7 @@ export class DrainsJudge implements Judge {
       const isHere = envoy.placement()?.owner === server.id;
       if (isHere && hasTarget && targets.every((to) => isPretext(this.#scene, view, to, why)))
         this.#scene.fail("P2", server, `does not drain ${hostname} because of ${why}, which is not true`);
-      if (isHere || why !== "NOT_ARRIVED") continue;
-      if (
-        this.#scene.judges(
-          "P7 no machine was restored while it moved",
-          !envoy.hasForgottenAdoption,
-          "restored-while-moving",
-          [server, envoy],
-        )
-      )
+      if (!isHere && why === "NOT_ARRIVED")
         this.#scene.fail("P7", server, `is never drained: it waits for ${hostname}, which another bolt serves`);
     }
   }

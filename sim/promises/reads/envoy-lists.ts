@@ -11,7 +11,6 @@ import {
   factsOf,
   fitsFilter,
   healthAt,
-  mayBePromised,
   mayBeRemoved,
   mayLinger,
   whereaboutsOf,
@@ -59,7 +58,7 @@ export function viewOf(evidence: Evidence, readings: Walk<Sourced>): View {
 export function standingIn(evidence: Evidence, machine: KeyHistory, { known, toUs }: View): Whereabouts | null {
   const bolt = machine.sessions.findLast(({ fromUs }) => fromUs < toUs)?.server.id;
   const fromUs = bolt === undefined ? undefined : known.get(bolt);
-  if (fromUs === undefined || mayBePromised(evidence, machine, { fromUs, toUs })) return null;
+  if (fromUs === undefined) return null;
   return whereaboutsOf(evidence, machine, { fromUs, toUs });
 }
 
@@ -313,12 +312,10 @@ function judgeRow(evidence: Evidence, row: EnvoyReport, view: View, isMerged: bo
     )
   )
     fail("P4", "with a run that it never made");
-  const health = row.moving === undefined ? healthAt(evidence, machine, row) : null;
+  const health = healthAt(evidence, machine, row);
   if (health !== null && (row.status !== health.status || row.drift !== (health.drift ?? row.drift)))
     fail("P4", `as ${row.status} with drift ${row.drift}, which its runs were not`);
   const standing = standingIn(evidence, machine, view);
-  const isInterrupted = row.moving !== undefined && mayBePromised(evidence, machine, view);
-  scene.judges("P5 no move was interrupted", !isInterrupted, "interrupted-move", [machine.agent]);
   if (standing === null || isOutranked(standing)) return;
   const { session, run, status, drift, reachability } = standing;
   if (!isSamePlacement(session.placement, { ...row, owner: row.bolt })) {
@@ -328,13 +325,6 @@ function judgeRow(evidence: Evidence, row: EnvoyReport, view: View, isMerged: bo
     return;
   }
   if (row.hostname !== session.hostname || row.boltName !== view.names.get(row.bolt)) fail("P5", "under a wrong name");
-  // The bolt that answers may know the machine's arrival, and its last run, from a notice and not from a copy.
-  if (
-    session.placement.generation > 1 &&
-    session.fromUs > view.fromUs - 4 * evidence.calm.heartbeatUs &&
-    fromUs < view.toUs - 3_000_000
-  )
-    return;
   if (row.moving !== undefined) fail("P5", "as moving, although it has arrived");
   if (row.duplicate !== undefined && !machine.isShared && machine.restarts.length === 0) fail("P5", "as a duplicate");
   if (run !== undefined && (row.lastRun !== (run?.number ?? 0) || row.lastRunMs !== (run?.startedMs ?? 0)))

@@ -240,36 +240,14 @@ export function mayBeRemoved(evidence: Evidence, machine: KeyHistory, span: Span
 }
 
 /**
- * Whether a fault may have broken off a hand-over of this machine after the target's promise, and the target may not
- * hear the source. It cannot know then whether the machine is on its way.
- */
-export function mayBePromised({ scene, calm }: Evidence, { hostnames }: KeyHistory, span: Span): boolean {
-  if (calm.isClear({ fromUs: span.fromUs - 8 * calm.heartbeatUs, toUs: span.toUs }, "servers")) return false;
-  return (
-    hostnames.size > 1 ||
-    scene.history.requests.some(({ request, sentUs: fromUs, answer }) => {
-      if (fromUs > span.toUs) return false;
-      if (request.type === "reassign") return hostnames.has(request.envoy) && answer?.type !== "reassigned";
-      const isMove = "request" in request && /^(?:start|rebalance)$/u.test(request.request.type);
-      return isMove && !calm.isClear({ fromUs, toUs: span.toUs }, "servers");
-    })
-  );
-}
-
-/**
  * Whether a bolt that the machine has left may still list it: one that was dead or cut off when another adopted the
  * machine, or whose disk or agent was restored. They find that out when they hear each other again.
  */
 export function mayLinger({ scene, calm }: Evidence, machine: KeyHistory, span: Span): boolean {
-  const { sessions, isShared, agent, offeredTo, knownUs } = machine;
+  const { sessions, isShared, agent, knownUs } = machine;
   const past = { fromUs: 0, toUs: span.toUs };
   if (isShared || scene.struck.excuses("twin", boltsOf(machine), past)) return true;
   const hasOldImage = scene.struck.excuses("agent image", [agent], past);
-  const fence = agent.placement()?.fence ?? Infinity;
-  const isAwaitedAbove = (): boolean => offeredTo.size > 0 && sessions.some(({ placement }) => placement.fence > fence);
-  const isRestoredInMove = hasOldImage && isAwaitedAbove();
-  if (!scene.judges("P5 no machine was restored while it moved", !isRestoredInMove, "restored-while-moving", [agent]))
-    return true;
   if (calm.holds(span, "members")) return false;
   const wasRestored = scene.history.hasRewoundSince(knownUs) || hasOldImage;
   return wasRestored || sessions.some(({ placement }) => placement.fence > 0);

@@ -31,7 +31,7 @@ export function judgePresence(
 ): void {
   const { scene, calm } = evidence;
   const machine = scene.machines.known.get(row.envoy);
-  if (machine === undefined || (reading.request.at ?? null) !== null || row.moving !== undefined) return;
+  if (machine === undefined || (reading.request.at ?? null) !== null) return;
   const fail = (text: string): void => scene.fail("P4", reading.server, `${text} ${row.hostname}`);
   const isLive = reading.answer.bolts.some(({ bolt, source }) => bolt === row.bolt && source === "live");
   const knownUs = known.get(row.bolt) ?? 0;

@@ -9,6 +9,7 @@ import { allEnvoys, firstPageRequest, type EnvoyReport } from "../../../src/core
 import type { SimProcess } from "../../world/process.ts";
 import type { Audit } from "../../invariants/oracle.ts";
 import { takeOutsOf, type Evidence } from "./fleet-truth.ts";
+import { judgeListsAtRest } from "./lists-at-rest.ts";
 import { boltsOf } from "../machines/key-history.ts";
 import { encodePolicy } from "../../../src/core/policy/codec.ts";
 import { policySaying } from "../../scenario/publish.ts";
@@ -26,6 +27,7 @@ export function judgeSameMachines(evidence: Evidence, audit: Audit): void {
   const isPlain = !scene.struck.excuses("twin", world.processes);
   const isCalm = audit.quietUs > restUs && calm.holdsSince(world.loop.nowUs, "links");
   if (!scene.judges("P5 every count covers the same machines", isPlain && isCalm)) return;
+  judgeListsAtRest(evidence, audit, restUs);
   for (const server of audit.members.slice(0, askedMax)) {
     const answer = audit.ask(server, everyRow);
     if (answer?.type !== "envoys" || answer.next !== null || !answer.complete) continue;
@@ -141,15 +143,5 @@ function judgeSums(evidence: Evidence, server: SimProcess, rows: readonly EnvoyR
   const mayBeLost = seats > due && seats <= counted.length && scene.world.calm.had("server");
   const mayDiffer = mayBeLost || (license.mode !== "local" && (isCapped || hasLostBolt));
   if (!scene.judges("P6 a license can count every listed machine", !mayDiffer) || isRight) return;
-  const forgotten = rows.filter((row) => hasForgotten(evidence, server, row)).length;
-  const areForgotten = seats < due && seats + forgotten >= due;
-  if (scene.judges("P6 no restore has lost a seat", !areForgotten, "silent-machine-forgotten", [server]))
-    scene.fail("P6", server, `counts ${seats} seats against its license, and lists ${due} machines`);
-}
-
-/** Whether a machine is still on its way to a server, and a restore of that server has undone the hand-over. */
-function hasForgotten({ scene }: Evidence, server: SimProcess, row: EnvoyReport): boolean {
-  const offeredUs = scene.machines.known.get(row.envoy)?.offeredTo.get(server.id);
-  if (row.bolt !== server.id || row.moving === undefined || offeredUs === undefined) return false;
-  return scene.history.hasForgotten(server, offeredUs);
+  scene.fail("P6", server, `counts ${seats} seats against its license, and lists ${due} machines`);
 }

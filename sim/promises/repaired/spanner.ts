@@ -78,17 +78,8 @@ export class Spanner {
 
   #whyMiscounted(rows: readonly EnvoyReport[]): string | null {
     for (const server of this.members) {
-      // Whether a machine may be listed as moving is judged with that machine.
-      if (rows.some(({ moving }) => moving?.from === server.id)) continue;
-      const own = rows.filter(({ bolt, moving }) => bolt === server.id && moving === undefined);
-      // A machine that was restored on its way is listed as moving, and counted by the bolt to which it has gone back.
-      const back = this.machines().filter(
-        (envoy) =>
-          envoy.hasForgottenAdoption &&
-          this.serverOf(envoy) === server &&
-          rows.some((row) => row.envoy === envoy.id && row.moving !== undefined),
-      );
-      const listed = `${own.length + back.length} machines, ${own.filter(({ reachability }) => reachability !== "online").length} offline`;
+      const own = rows.filter(({ bolt }) => bolt === server.id);
+      const listed = `${own.length} machines, ${own.filter(({ reachability }) => reachability !== "online").length} offline`;
       const { envoys, offline } = server.status()?.bolts.find(({ id }) => id === server.id)?.counters ?? {};
       const counted = `${envoys} machines, ${offline} offline`;
       if (listed !== counted) return `has ${listed} at ${server.name}, whose status counts ${counted}`;
@@ -99,17 +90,6 @@ export class Spanner {
   #whyNotServed(envoy: SimEnvoy, row: EnvoyReport | undefined): string | null {
     const hostname = enrolledAs(envoy);
     if (row === undefined) return `lacks ${hostname}`;
-    const isInterrupted =
-      row.moving !== undefined && (envoy.hasForgottenAdoption || this.scene.world.hasTwin(row.moving.from));
-    if (
-      !this.scene.judges(
-        "P11 no restore or clone has interrupted a move",
-        !isInterrupted,
-        envoy.hasForgottenAdoption ? "restored-while-moving" : "clone-began-move",
-        [envoy],
-      )
-    )
-      return null;
     if (row.hostname !== hostname) return `has ${hostname} as ${row.hostname}`;
     const server = this.serverOf(envoy);
     if (row.bolt !== server?.id) return `has ${hostname} at ${row.boltName}, and ${server?.name ?? "nobody"} serves it`;
@@ -130,7 +110,7 @@ export class Spanner {
         if (this.scene.judges("P11 no fault has lost a removal", isKnown, limitation, [envoy]))
           return `has ${hostname}, which is refused as removed`;
       }
-      const isOnline = row.reachability === "online" && row.unserved === undefined && row.moving === undefined;
+      const isOnline = row.reachability === "online" && row.unserved === undefined;
       return isOnline && isSilent ? `has ${hostname} as online, and it is off` : null;
     }
     const { history } = this.scene;

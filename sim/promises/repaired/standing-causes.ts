@@ -77,12 +77,6 @@ const wasClockAhead: Cause = ({ spanner, server }) =>
     (one) => "fault" in one && one.fault === "clock-jump" && one.by < 0 && one.bolt === server.name,
   );
 
-/** The known limitations `clone-began-move` and `restored-while-moving`, which the step `list` cites. */
-function lingeringMachines(spanner: Spanner): SimEnvoy[] {
-  const hasClone = spanner.members.some(({ id }) => spanner.scene.world.hasTwin(id));
-  return spanner.machines().filter((one) => hasClone || one.hasForgottenAdoption);
-}
-
 /** Whether the warning counts no more machines than these. */
 function countsOnly({ count = Infinity }: Finding, machines: readonly SimEnvoy[]): boolean {
   return count <= machines.length;
@@ -96,8 +90,8 @@ function areAbsent(spanner: Spanner, hostnames: readonly string[]): boolean {
   return hostnames.every((hostname) => absent.includes(hostname));
 }
 
-const areManyOffline: Cause = ({ spanner, finding, status }) => {
-  const away = [...spanner.absentMachines(), ...(status.overdue === undefined ? [] : lingeringMachines(spanner))];
+const areManyOffline: Cause = ({ spanner, finding }) => {
+  const away = spanner.absentMachines();
   return (
     countsOnly(finding, away) && (away.length >= groupMin || away.length > offlineShare * spanner.machines().length)
   );

@@ -21,9 +21,8 @@ const boltsNamed = 5;
 /** Checks the envoys of all bolts, by the bolts' last heartbeats, and those of no bolt by their last state. */
 export function fleetFindings(status: StatusJson, inputs: FleetInputs): Finding[] {
   const parts = fleetParts(status);
-  const moving = (status.moving ?? 0) - (status.overdue?.envoys ?? 0);
-  if (sumOf(parts, "envoys") + moving === 0) return [];
-  const caveats = caveatsText(status, moving);
+  if (sumOf(parts, "envoys") === 0) return [];
+  const caveats = caveatsText(status);
   return [offlineFinding(parts, status, inputs), convergenceFinding(parts, status.machines?.pending ?? 0)].map(
     (one) => ({
       ...one,
@@ -33,7 +32,7 @@ export function fleetFindings(status: StatusJson, inputs: FleetInputs): Finding[
 }
 
 /** What the sums cannot vouch for: counts that nobody keeps current, and envoys that they leave out. */
-function caveatsText(status: StatusJson, moving: number): string {
+function caveatsText(status: StatusJson): string {
   const bolts = servingBolts(status);
   const silent = bolts.filter((bolt) => bolt.marks.includes("stale"));
   const unheard = bolts.flatMap((bolt) => (bolt.ageMs === null ? bolt.name : []));
@@ -45,7 +44,6 @@ function caveatsText(status: StatusJson, moving: number): string {
       ofSilent > 0 && `${countText(ofSilent, "envoy")} of silent bolts (${placesOf(silent, "envoys")})`,
     ]) +
     remarkText("not counted", [
-      moving > 0 && `${countText(moving, "moving envoy")} (vigocli envoys expected)`,
       unheard.length > 0 && `any envoys of ${namesText(unheard.slice(0, boltsNamed), unheard.length)}`,
     ])
   );
@@ -56,7 +54,8 @@ function remarkText(label: string, items: readonly (string | false)[]): string {
   return given.length === 0 ? "" : `; ${label}: ${given.join(", and ")}`;
 }
 
-function offlineFinding(bolts: readonly FleetPart[], { signedOff = {} }: StatusJson, inputs: FleetInputs): Finding {
+function offlineFinding(bolts: readonly FleetPart[], status: StatusJson, inputs: FleetInputs): Finding {
+  const { signedOff = {}, moving = 0, overdue } = status;
   const { offline = [], offlineShare = usualOfflinePercent / 100 } = inputs;
   const all = countText(sumOf(bolts, "envoys"), "envoy");
   const count = sumOf(bolts, "offline");
@@ -65,11 +64,14 @@ function offlineFinding(bolts: readonly FleetPart[], { signedOff = {} }: StatusJ
   // A machine that has signed off is missed by nobody, although a rollout may keep it on record.
   const left = new Map(Object.entries(signedOff));
   const missedAt = ({ name, counters }: FleetPart): number => Math.max(0, counters.offline - (left.get(name) ?? 0));
-  const missed = bolts.reduce((sum, bolt) => sum + missedAt(bolt), 0);
-  const leavers = missed === count ? "" : `, ${count - missed} of them signed off`;
+  const silent = bolts.reduce((sum, bolt) => sum + missedAt(bolt), 0);
+  // Nor is one missed that has only just begun to move.
+  const missed = Math.max(0, silent - (moving - (overdue?.envoys ?? 0)));
+  const leavers =
+    (silent === count ? "" : `, ${count - silent} of them signed off`) + (moving > 0 ? `, ${moving} moving` : "");
   const says = `${count} of ${all} offline (${placesOf(bolts, "offline")})${leavers}${names}`;
   const isDark = (bolt: FleetPart): boolean =>
-    missedAt(bolt) >= darkSite.offlineMin &&
+    Math.min(missed, missedAt(bolt)) >= darkSite.offlineMin &&
     missedAt(bolt) / bolt.counters.envoys > Math.max(darkSite.share, offlineShare);
   if (missed / sumOf(bolts, "envoys") <= offlineShare && !bolts.some(isDark))
     return { ...ok("fleet", `${says}; that is within checks.offline_share`), count };

@@ -33,11 +33,11 @@ const states: Readonly<Record<Mark, readonly [word: string, shape: Shape]>> = {
 /** The worst first. */
 export const shapesByUrgency: readonly Shape[] = ["fail", "warn", "gone", "moves", "none", "good"];
 
-type SeenBolt = SightingJson & Partial<Pick<BoltJson, "counters">>;
+type SeenBolt = SightingJson & Partial<Pick<BoltJson, "awaited">>;
 
-/** Whether a bolt is draining and has no envoy left. */
-export function isDrained({ marks, ageMs, counters }: SeenBolt): boolean {
-  return marks.includes("draining") && ageMs !== null && counters?.envoys === 0;
+/** Whether the drain of a bolt waits for no machine, so that the bolt can be switched off. */
+export function isDrained({ marks, ageMs, awaited }: SeenBolt): boolean {
+  return marks.includes("draining") && ageMs !== null && awaited === 0;
 }
 
 export function boltState(bolt: SeenBolt): BoltState {

@@ -90,7 +90,7 @@ export const envoySchema = z
       .object({
         from: z.string(),
         fromName: z.string(),
-        sinceMs: z.number().nullable().describe("Null if no running bolt remembers it."),
+        sinceMs: z.number().nullable().describe("Null if that is not known."),
         isOverdue: z.literal(true).exactOptional().describe("It was offline before, or should have arrived by now."),
       })
       .exactOptional()

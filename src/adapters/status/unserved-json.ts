@@ -7,20 +7,15 @@ export type FleetPart = Pick<BoltJson, "name" | "counters">;
 /**
  * The parts of the fleet that health checks judge. The last heartbeat of a dead bolt still counts the
  * machines that others have adopted, so its unserved machines stand in its place, as do those of former members.
- * A moving machine counts once it is overdue; until then it is no cause for alarm.
  */
 export function fleetParts(status: StatusJson): readonly FleetPart[] {
-  const { unserved = [], overdue } = status;
-  const moving =
-    overdue === undefined ? [] : [{ name: "a new bolt, where they have yet to check in", counters: overdue }];
-  return [...servingBolts(status), ...unserved, ...moving];
+  return [...servingBolts(status), ...(status.unserved ?? [])];
 }
 
 /** By the key of each bolt, also of a former one, what a list of its envoys has: served, moving and unserved (QU-120). */
 export function listedByBolt(status: StatusJson): ReadonlyMap<string, FleetPart> {
-  const { unserved = [], arriving = [] } = status;
   const listed = new Map<string, FleetPart>(servingBolts(status).map((bolt) => [bolt.id, bolt]));
-  for (const part of [...unserved, ...arriving])
+  for (const part of status.unserved ?? [])
     listed.set(part.bolt, { name: part.name, counters: totalOf([part, listed.get(part.bolt) ?? []].flat()) });
   return listed;
 }

@@ -15,6 +15,8 @@ import { factsBytesMax, parseFacts, withHost } from "./packed-facts.ts";
 const authorsBytesMax = 256;
 /** More than an entry takes without its program and facts. */
 const entryBytes = 34;
+/** More than the mark of a move takes, which travels beside these bytes. */
+const markBytes = 44;
 
 /** The first of the entries, as many as fit into so many bytes, and the bytes that they take at most. */
 export function entriesWithin(
@@ -24,12 +26,12 @@ export function entriesWithin(
   const programs = new Set<string>();
   const commons = new Set<string>();
   let bytes = 0;
-  for (const [at, { agent, facts }] of entries.entries()) {
+  for (const [at, { agent, facts, move }] of entries.entries()) {
     const program = agent === undefined ? "" : softwareKey(agent);
     const ofFacts =
       facts === undefined ? 0 : facts.addresses.length + 2 + (commons.has(facts.common) ? 0 : facts.common.length + 2);
-    const ofHost = (facts?.host?.length ?? 0) + 1;
-    const size = entryBytes + (programs.has(program) ? 0 : program.length + 8) + ofFacts + ofHost;
+    const beside = (facts?.host?.length ?? 0) + 1 + (move === undefined ? 0 : markBytes);
+    const size = entryBytes + (programs.has(program) ? 0 : program.length + 8) + ofFacts + beside;
     if (bytes + size > bytesMax) return { entries: entries.slice(0, at), bytes };
     programs.add(program);
     if (facts !== undefined) commons.add(facts.common);
@@ -141,7 +143,7 @@ export function storedTablesText(tables: readonly StoredTable[]): string {
     const ordered = silent.concat(table.byKey.filter(({ withinMs }) => withinMs > 0));
     const numbered = ordered
       .slice(0, left / entryBytes)
-      .map((entry, at) => ({ ...entry, serial: at + 1, facts: undefined }));
+      .map((entry, at) => ({ ...entry, serial: at + 1, facts: undefined, move: undefined }));
     const { entries, bytes } = entriesWithin(numbered, (left -= author.length));
     lines.push(`${author} ${incarnation} ${toHex(encodeEntries(entries))}`);
     left -= bytes;

@@ -10,9 +10,18 @@
  * announces that an entry is gone: an entry counts only while the fleet has a row for it. A table is immutable.
  */
 import { compareText, countLeading, sorted } from "../kernel/collections.ts";
-import type { EnvoyId } from "../kernel/id.ts";
+import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import { isSameSoftware, type Software } from "./agent.ts";
 import { isSameFacts, type PackedFacts } from "./packed-facts.ts";
+
+/** Says that a machine was handed over to the table's bolt, and has yet to check in there. */
+export interface MoveMark {
+  readonly from: BoltId;
+  /** When the source let it go, by its clock; 0 if that is not known. */
+  readonly sinceMs: number;
+  /** It was offline before, or should have arrived by now. Nobody misses one that has signed off. */
+  readonly isOverdue: boolean;
+}
 
 export interface AgentState {
   /** As last reported; undefined while that is not known. */
@@ -23,6 +32,7 @@ export interface AgentState {
   readonly withinMs: number;
   /** As last told; undefined if the agent has told none. */
   readonly facts?: PackedFacts | undefined;
+  readonly move?: MoveMark | undefined;
 }
 
 export interface AgentEntry extends AgentState {
@@ -61,7 +71,7 @@ export function entryOf({ byKey }: AgentTable, envoy: EnvoyId): AgentEntry | und
 /** Whether an entry still says what is true. */
 export function isStillTrue(entry: AgentState, state: AgentState): boolean {
   if (!isSameSoftware(entry.agent, state.agent) || entry.withinMs !== state.withinMs) return false;
-  if (!isSameFacts(entry.facts, state.facts)) return false;
+  if (!isSameFacts(entry.facts, state.facts) || JSON.stringify(entry.move) !== JSON.stringify(state.move)) return false;
   return state.withinMs > 0 || Math.abs(entry.seenMs - state.seenMs) <= jitterMs;
 }
 

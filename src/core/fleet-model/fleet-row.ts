@@ -11,7 +11,7 @@ import { encodeUtf8 } from "../kernel/utf8.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import { placedByAll, type PlacedBy } from "./record.ts";
 import { drifts, statuses } from "./run-codec.ts";
-import type { Drift, EnvoyStatus } from "./run.ts";
+import type { Drift, EnvoyStatus, Health } from "./run.ts";
 import { readHeight, readHostname } from "./statement.ts";
 
 /** `offline`: silent for much longer than the envoy's usual interval. */
@@ -68,6 +68,17 @@ const domain = encodeUtf8("vigo.fleet-row.1\0");
 /** Makes a row of its fields. */
 export function fleetRow(fields: FleetRowFields): FleetRow {
   return writeFields(new Writer().fixed(domain), fields).lend((bytes) => rowWith(fields, bytes));
+}
+
+/** The row of a machine with this placement and health. */
+export function rowWithHealth(
+  { envoy, hostname, fence, generation, placedBy }: Omit<FleetRowFields, keyof Health | "reachability" | "lastRun">,
+  { status, drift, policyVersion, fingerprint, lastNumber: lastRun, lastRunMs }: Health,
+  isOffline: boolean,
+): FleetRow {
+  const reachability = isOffline ? "offline" : "online";
+  const run = { policyVersion, fingerprint, lastRun, lastRunMs };
+  return fleetRow({ envoy, hostname, fence, generation, placedBy, status, drift, reachability, ...run });
 }
 
 function rowWith(fields: FleetRowFields, hashed: Uint8Array): FleetRow {

@@ -99,6 +99,11 @@ export function placementOf({ state }: EnvoyRecord): Placement {
   }
 }
 
+/** Handed over, and not known to have arrived. */
+export function isUnderway(state: EnvoyState): boolean {
+  return state.type === "moved" && state.agent !== "arrived";
+}
+
 /** Enrolled and not checked in yet: such an envoy is not counted as served, but uses a seat of the license. */
 export function isEnrolling(state: EnvoyState): boolean {
   return state.type === "granted" && state.how === "enrolled";

@@ -78,8 +78,9 @@ export type Write =
   | { readonly type: "evidence"; readonly about: BoltId; readonly wallMs: number; readonly text: string };
 
 /** The names of the settings that belong to one envoy. */
-export function envoySettings(envoy: EnvoyId): Readonly<Record<"failing" | "runsLeft", string>> {
-  return { failing: settingPrefixes.failing + envoy, runsLeft: settingPrefixes.runsLeft + envoy };
+export function envoySettings(envoy: EnvoyId): Readonly<Record<"failing" | "runsLeft" | "handed", string>> {
+  const { failing, runsLeft, handed } = settingPrefixes;
+  return { failing: failing + envoy, runsLeft: runsLeft + envoy, handed: handed + envoy };
 }
 
 /** The writes that reach a standby. */

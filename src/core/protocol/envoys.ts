@@ -13,6 +13,7 @@ import type { Software } from "../fleet-model/agent.ts";
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { Duplicate } from "./duplicates.ts";
+import type { MoveMark } from "../fleet-model/agent-table.ts";
 import type { MovingReport } from "./moving.ts";
 import type { Unserved } from "./unserved.ts";
 import type { PauseReport } from "./pauses.ts";
@@ -161,6 +162,7 @@ export interface EnvoyPage {
   readonly agents?: PageAgents | undefined;
   /** The wall time of each envoy's last check-in. */
   readonly seen?: ReadonlyMap<EnvoyId, number> | undefined;
+  readonly moves?: ReadonlyMap<EnvoyId, MoveMark> | undefined;
   /** The rows of envoys that were taken out of the fleet and lie in the range that this page has scanned. */
   readonly takenOut?: readonly FleetRow[] | undefined;
 }
@@ -183,6 +185,7 @@ export interface EnvoyDetail {
   /** The software of its agent; absent while unknown. */
   readonly agent?: Software | undefined;
   readonly facts?: PackedFacts | undefined;
+  readonly move?: MoveMark | undefined;
   /** What its run waited for at `seenMs`. Only its own bolt knows. */
   readonly download?: RunDownload | undefined;
 }
@@ -285,5 +288,5 @@ export type EnvoysAnswer =
       readonly type: "envoy";
       readonly envoy: EnvoyReport;
       readonly agent?: AgentReport | undefined;
-    } & Omit<EnvoyDetail, "row" | "agent" | "facts"> &
+    } & Omit<EnvoyDetail, "row" | "agent" | "facts" | "move"> &
       AnswerSources);

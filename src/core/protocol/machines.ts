@@ -1,5 +1,5 @@
 /** The one answer to "which machines are there?" (QU-120), as rooms ask for it. rooms/query/machines gives it. */
-import type { AgentTable } from "../fleet-model/agent-table.ts";
+import type { AgentTable, MoveMark } from "../fleet-model/agent-table.ts";
 import type { FleetRow, SourcedRow } from "../fleet-model/fleet-row.ts";
 import type { FleetTree } from "../fleet-model/fleet-tree.ts";
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
@@ -14,6 +14,10 @@ export interface ListedFleet {
   readonly agents: AgentTable;
 }
 
+export interface MovingRow extends SourcedRow {
+  readonly move: MoveMark;
+}
+
 export interface MachinesView {
   /**
    * All members, and the former ones that have left machines behind. Each machine is in exactly one fleet. `told` has
@@ -24,6 +28,8 @@ export interface MachinesView {
   at(bolt: BoltId): FleetTree | null;
   /** The row that decides about a machine, under whatever hostname. It may say that the machine was removed. */
   rowOf(envoy: EnvoyId): SourcedRow | undefined;
+  /** The machines that are listed at the bolt to which they are on their way. */
+  moving(): readonly MovingRow[];
   /** How many machines in the last fleet of this bolt are with each other bolt by now. */
   takenFrom(bolt: BoltId): ReadonlyMap<BoltId, number>;
   /** The unserved machines of one bolt, with those that never checked in; null without any. */

@@ -24,6 +24,8 @@ export interface NewcomersReport {
   readonly failed: readonly FailedGroup[];
   /** The machines that its beacons count as offline, although they have signed off. */
   readonly signedOff: number;
+  /** While it is being drained, the machines for which the drain still waits. */
+  readonly awaited?: number | undefined;
 }
 
 export const noNewcomers: NewcomersReport = { seats: 0, refused: [], failed: [], signedOff: 0 };

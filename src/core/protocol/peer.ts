@@ -36,7 +36,7 @@ import type { PeerView } from "./status.ts";
 import type { IssuedEnrollmentToken, TokenEnvoys, TokenNote } from "./enrollment-tokens.ts";
 import type { FilePart, FilePartRequest } from "./files.ts";
 import type { DuplicateNotice } from "./duplicates.ts";
-import type { MoveNotice } from "./moving.ts";
+import type { HandedOverEnvoy, MoveNotice } from "./moving.ts";
 import type { RemovalPeerReply, RemovalPeerRequest } from "./removals.ts";
 import type { MissingReply, MissingRequest, ReportsReply, ReportsRequest } from "./rollout-reports.ts";
 import type { DiskState } from "./disk.ts";
@@ -175,11 +175,13 @@ type BareRequest =
       readonly by: PlacedBy;
       readonly policy: PolicyReference | null;
     }
-  /** Announces moves. The reply is `located`, and lists those of the envoys that the called bolt serves. */
+  /** Machines have moved from these bolts or to them, so copies of their fleets are to be refreshed. */
+  | { readonly type: "fleets-changed"; readonly bolts: readonly BoltId[] }
+  /** For 0.6.0; see old-notices.ts. */
   | { readonly type: "moving"; readonly notices: readonly MoveNotice[] }
   | ({ readonly type: "newcomers" } & NewcomersReport)
-  /** Asks which of these envoys have arrived at the called bolt, with these placements or higher ones. */
-  | { readonly type: "arrived"; readonly envoys: readonly { readonly envoy: EnvoyId; readonly to: Placement }[] }
+  /** Says that the caller has let these envoys go, and asks which have arrived, with these placements or higher ones. */
+  | { readonly type: "arrived"; readonly envoys: readonly HandedOverEnvoy[] }
   /** Forwards an enrollment to the owner of the hostname. */
   | ({ readonly type: "enroll" } & EnrollmentRequest)
   /** Pushes envoys of the called bolt, for an operator at the caller. */
@@ -296,7 +298,8 @@ export type PeerReply =
   | { readonly type: "peer-view"; readonly view: PeerView }
   /** The envoy has already accepted this placement, which is higher than the offered one. */
   | { readonly type: "superseded"; readonly by: Placement; readonly receipt: SignedReceipt | null }
-  | { readonly type: "arrived"; readonly envoys: readonly EnvoyId[] }
+  /** `listed`: those that have not arrived, and that the caller need not list any more. */
+  | { readonly type: "arrived"; readonly envoys: readonly EnvoyId[]; readonly listed: readonly EnvoyId[] }
   | { readonly type: "pushed"; readonly report: PushReport }
   | { readonly type: "dry-run"; readonly report: DryRunReport }
   | UpgradeAnswer
@@ -308,6 +311,8 @@ export type PeerReply =
       readonly type: "reconcile-envoys";
       readonly receipts: readonly SignedReceipt[];
       readonly out: readonly Pick<TakeOut, "envoy" | "last" | "kind">[];
+      /** Those that the called bolt lists while they are on their way to it. */
+      readonly awaited: readonly EnvoyLocation[];
     }
   /** `found` is empty if the called bolt has no record. */
   | { readonly type: "located"; readonly found: readonly EnvoyLocation[] }

@@ -64,6 +64,8 @@ export interface BoltReport {
   readonly takesRest: boolean;
   readonly marks: readonly Mark[];
   readonly counters: Counters;
+  /** While it is being drained, the machines for which the drain still waits. */
+  readonly awaited?: number;
   /** Age of the newest beacon; null without one, 0 for this bolt. */
   readonly ageMs: number | null;
   /** Age of the replica of its fleet; null without one, 0 for this bolt. */
@@ -194,11 +196,11 @@ export interface StatusReport {
   readonly restored?: RestoreReport;
   /** The first hostnames that an envoy of this bolt shares with another key; left out without any. */
   readonly sharedHostnames?: readonly string[];
-  /** Envoys between two bolts, which are in no bolt's counters; left out without any. */
+  /** Envoys that have yet to check in at their new bolt, whose counters have them as offline; left out without any. */
   readonly moving?: number;
   /** Those of them that were offline or should have arrived by now, by their last state; left out without any. */
   readonly overdue?: Counters;
-  /** All of them by their target, at which lists have them. */
+  /** All of them by that bolt. */
   readonly arriving?: readonly { readonly bolt: BoltId; readonly name: string; readonly counters: Counters }[];
   /** For each bolt that still counts machines which are elsewhere, by its key, its counters without them. */
   readonly recounted?: Readonly<Record<string, Counters>>;

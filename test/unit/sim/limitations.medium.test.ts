@@ -20,7 +20,6 @@ const cases: [id: LimitationId, scenario: string, second?: number][] = [
   ["skip-ignored", "found/rollouts/the-others-finish-a-rollout-by-a-skip-that-one-bolt-ignores"],
   ["own-heartbeats-mistaken", "found/membership/a-bolt-with-a-frozen-clock-hears-its-earlier-heartbeats"],
   ["damaged-run-left-out", "damage/records-rot"],
-  ["interrupted-move", "limits/a-move-breaks-off", 70],
   ["served-another-version", "found/rollouts/a-baking-machine-is-adopted-by-a-bolt-with-another-version"],
   ["outage-blamed-on-version", "limits/an-outage-ends-during-a-trial"],
   ["version-of-other-spanner", "found/restores/restored-server-founds-a-spanner"],

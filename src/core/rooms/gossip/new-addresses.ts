@@ -5,6 +5,7 @@
  * A hint is not stored or relayed. It only adds addresses to dial, and the server there must still prove the peer's key.
  * The profile then comes over the new stream.
  */
+import { runsEarlierRelease } from "../../roster/releases.ts";
 import type { Beacon } from "../../protocol/fleet.ts";
 import { hintedAddressesMax, type AddressHint } from "../../protocol/peer.ts";
 import { profileParts, type SignedProfile } from "../../roster/profile.ts";
@@ -27,7 +28,7 @@ export function announceAddresses({ state }: GossipRoom, beacon: Beacon, ctx: Go
   // A bolt without any stream also sends now and then: others may hear it though it hears none of them.
   if (!mayPeerLackThem && (links.size > 0 || beacon.number % aloneEvery !== 0)) return;
   // For 0.6.0, which reads new addresses only in a whole profile, and would count each hint as a malformed datagram.
-  if ([...state.peers.keys()].some((id) => roster.profile(id)?.message.softwareVersion.startsWith("0.6.") === true)) {
+  if ([...state.peers.keys()].some((id) => runsEarlierRelease(roster, id))) {
     for (let part = 0; part < profileParts(profile); part++) ctx.multicast({ type: "profile", profile, part });
     return;
   }

@@ -57,7 +57,7 @@ export interface PeerReports {
 /** The part of the envoys room that this room reads. */
 export interface ExpectedEnvoys {
   /** The number of envoys that hold a seat here and are not in this bolt's fleet. */
-  expected(world: World): number;
+  expected(): number;
   /** The number of envoys in this bolt's fleet that have signed off, and so hold none. */
   signedOff(): number;
 }
@@ -195,7 +195,7 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
       }),
     ];
     const nowMs = Math.max(wallMs, medianMs(clockMs, this.#peers.clocksMs(world)));
-    const expected = this.#envoys.expected(world) + this.#expectedElsewhere(bolts.slice(1), world);
+    const expected = this.#envoys.expected() + this.#expectedElsewhere(bolts.slice(1), world);
     return { mode: config.licenseMode, allowance, bolts, expected, fullSinceMs: this.#fullSinceMs, nowMs, clockMs };
   }
 

@@ -1,7 +1,7 @@
 /**
  * The newcomers room tells all bolts of the machines that this bolt's fleet does not show: how many seats are taken
- * with those that it expects (QU-120), whose enrollment it has refused (EN-120), how many have signed off, and which
- * have failed and are forgotten (EP-111). It sends nothing while there are none.
+ * with those that it expects (QU-120), whose enrollment it has refused (EN-120), how many have signed off, for how
+ * many its drain waits, and which have failed and are forgotten (EP-111). It sends nothing while there are none.
  */
 import type { AgentCaller, AgentReply, AgentRequest } from "../../fleet-model/agent.ts";
 import { clonePlain } from "../../kernel/collections.ts";
@@ -14,7 +14,7 @@ import type { PeerReply } from "../../protocol/peer.ts";
 import type { CallId, RoomContext, World } from "../context.ts";
 import type { Handlers, Room } from "../room.ts";
 import * as refusals from "./refused.ts";
-import type { StatusReport } from "../../protocol/status.ts";
+import type { BoltReport, StatusReport } from "../../protocol/status.ts";
 import { mergeFailedGroups, type FailedGroup } from "../../protocol/failed-groups.ts";
 import type { FailedAndGone } from "../../protocol/runs.ts";
 import { whyNoWrites } from "../storage.ts";
@@ -34,9 +34,9 @@ export interface NewcomersState {
 /** The part of the envoys room that this room reads. */
 interface OwnSeats {
   /** The number of envoys that hold a seat here and are not in this bolt's fleet. */
-  expected(world: World): number;
-  /** Whether that number is above zero, or may rise without a change of a record. */
-  mayExpect(): boolean;
+  expected(): number;
+  /** The machines for which the drain of this bolt still waits; undefined without a drain. */
+  awaited(world: World): number | undefined;
   signedOff(): number;
 }
 
@@ -70,21 +70,23 @@ export class Newcomers implements Room<NoContinuations, NewcomersState> {
   handlers(ctx: NewcomersContext): Handlers<NoContinuations> {
     const state = this.#state;
     const followSeats = (): void => {
-      const { seats, signedOff } = state.told?.report ?? noNewcomers;
-      if (this.#mayChange() || seats > 0 || signedOff !== this.#envoys.signedOff()) this.#lookSoon(ctx.world);
+      const { seats, signedOff, awaited } = state.told?.report ?? noNewcomers;
+      const isOutdated = seats > 0 || awaited !== undefined || signedOff !== this.#envoys.signedOff();
+      if (this.#mayChange(ctx.world) || isOutdated) this.#lookSoon(ctx.world);
       else if (state.told === null && state.refused.size === 0) state.dueAt = null;
     };
     return {
       start: followSeats,
       due: () => this.#onDue(ctx),
       member: {
-        newcomers: ({ seats, refused, failed, signedOff }, call, from) => {
-          state.reports.set(from, { seats, refused, failed, signedOff });
+        newcomers: ({ seats, refused, failed, signedOff, awaited }, call, from) => {
+          state.reports.set(from, { seats, refused, failed, signedOff, awaited });
           ctx.respond(call, { type: "accepted" });
         },
       },
       events: {
         seats: followSeats,
+        service: followSeats,
         forgotten: followSeats,
         // The peer may have restarted, and have nothing to report.
         linked: ({ bolt }) => void state.reports.delete(bolt),
@@ -127,12 +129,22 @@ export class Newcomers implements Room<NoContinuations, NewcomersState> {
     return links.has(bolt) ? (this.#state.reports.get(bolt)?.signedOff ?? 0) : 0;
   }
 
-  complete(status: StatusReport, world: World): StatusReport {
+  complete(given: StatusReport, world: World): StatusReport {
+    const bolts = given.bolts.map((bolt) =>
+      bolt.marks.includes("draining") ? { ...bolt, awaited: this.#awaitedBy(bolt, world) } : bolt,
+    );
+    const status = { ...given, bolts };
     const failedAndGone = this.failedGroups(world).map(({ machines, last: { resource: _resource, ...last } }) => ({
       machines,
       last,
     }));
     return this.#withRefused(failedAndGone.length === 0 ? status : { ...status, failedAndGone }, world);
+  }
+
+  /** Without the word of the bolt itself, its drain waits for the machines that it has, or that are on their way from it. */
+  #awaitedBy({ id, counters }: BoltReport, world: World): number {
+    const told = id === world.self ? this.#envoys.awaited(world) : this.#state.reports.get(id)?.awaited;
+    return told ?? counters.envoys + world.machines.moving().filter(({ move }) => move.from === id).length;
   }
 
   /** The status with the enrollments that this bolt and the linked ones refuse, and the machines that have signed off. */
@@ -175,8 +187,8 @@ export class Newcomers implements Room<NoContinuations, NewcomersState> {
   }
 
   /** Whether the report may change without an event. */
-  #mayChange(): boolean {
-    return this.#envoys.mayExpect() || !this.#failed.isEmpty();
+  #mayChange({ service }: World): boolean {
+    return this.#envoys.expected() > 0 || service === "draining" || !this.#failed.isEmpty();
   }
 
   #lookSoon({ now }: World): void {
@@ -189,14 +201,15 @@ export class Newcomers implements Room<NoContinuations, NewcomersState> {
     refusals.forgetSettled(state.refused, world);
     const writes = whyNoWrites(world) === null ? this.#failed.dropSettled() : [];
     if (writes.length > 0) ctx.store(writes, [], null);
-    state.dueAt = this.#mayChange() || state.refused.size > 0 ? after(world.now, world.config.tier1Us) : null;
-    const expected = this.#envoys.expected(world);
+    state.dueAt = this.#mayChange(world) || state.refused.size > 0 ? after(world.now, world.config.tier1Us) : null;
+    const expected = this.#envoys.expected();
     const seats = expected === 0 ? 0 : expected + world.counters.envoys;
     const report = {
       seats,
       refused: refusals.shownOf(state.refused),
       failed: this.#failed.groups(),
       signedOff: this.#envoys.signedOff(),
+      awaited: this.#envoys.awaited(world),
     };
     const { report: before, at } = state.told ?? { report: noNewcomers, at: world.now };
     const isRepeated = seats + report.refused.length + report.failed.length > 0 && world.now - at >= repeatAfter;

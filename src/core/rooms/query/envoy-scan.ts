@@ -28,7 +28,7 @@ export interface ScanProgress {
 export const scanStart: ScanProgress = { at: null, kept: [], takenOut: [], isDone: false };
 
 /** The bytes that an envoy's last-seen time adds to its row in a message. */
-const seenBytes = 6;
+const seenBytes = 15;
 
 /** A compiled filter, and its cost for one row; 1 for a filter that only compares fields. */
 export interface RowMatcher {

@@ -32,14 +32,11 @@ export function fleetsFor(
   const isCorrected = (bolt: BoltId): boolean =>
     !earlier.has(bolt) || (bolt !== world.self && isLost(world.roster.view(), bolt));
   const corrected = [...fleets].filter(([bolt]) => isCorrected(bolt));
-  if (corrected.length === 0) return fleets;
   // A peer ranks the answers itself. It may lack the fleet with the higher row, and would then miss the machine.
-  const listing = caller.type === "peer" ? null : listingOf(room, world, earlier.size > 0 ? { earlier } : {});
-  for (const [bolt, fleet] of corrected) {
-    const { reported } = fleet;
-    const tree = listing?.bolts.get(bolt)?.tree ?? reported.with(room.moving.changesOf(bolt, reported));
-    fleets.set(bolt, { ...fleet, tree });
-  }
+  if (corrected.length === 0 || caller.type === "peer") return fleets;
+  const listing = listingOf(room, world, earlier.size > 0 ? { earlier } : {});
+  for (const [bolt, fleet] of corrected)
+    fleets.set(bolt, { ...fleet, tree: listing.bolts.get(bolt)?.tree ?? fleet.tree });
   return fleets;
 }
 

@@ -114,8 +114,8 @@ function livePart({ bolt, reply }: MemberReply, world: World): Part | null {
   const name = nameOf(world, bolt);
   const source: EnvoySource = { bolt, name, source: "live", ageMs: 0, version: reply.version, why: null };
   if (reply.type === "envoy") return { source, page: noPage, found: reply.found.filter(({ row }) => isServedRow(row)) };
-  const { rows, more, agents, seen, takenOut } = reply;
-  return { source, page: { rows: rows.filter(isServedRow), more, agents, seen, takenOut }, found: [] };
+  const { rows, more, agents, seen, moves, takenOut } = reply;
+  return { source, page: { rows: rows.filter(isServedRow), more, agents, seen, moves, takenOut }, found: [] };
 }
 
 const noPage = { rows: [], more: false };

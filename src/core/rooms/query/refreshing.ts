@@ -1,6 +1,6 @@
 /**
  * Lets the bolt that took an order show its effect at once (QU-112). A replica lags by a heartbeat or two, and a push or
- * a move takes effect only seconds later. So for two minutes after an order, the bolts that it concerns are
+ * a move takes effect only seconds later. So for two minutes after an order or a move, the bolts that it concerns are
  * "watched": before a list or a count is answered from their replicas, those are refreshed. With each watched bolt:
  *
  *   a fresh beacon --another root--> the changes --> the agent table, if it is behind --> done
@@ -51,11 +51,19 @@ export function refreshAfterOrder(room: QueryRoom, ctx: QueryContext): void {
   room.refreshing.hasOpenOrder = false;
 }
 
+/** Both fleets of a move are refreshed together, so that no list falls between them. */
+export function refreshAfterMoves(room: QueryRoom, bolts: readonly BoltId[], ctx: QueryContext): void {
+  watch(room, bolts, ctx.world);
+  room.refreshing.isOwed = true;
+  refresh(room, ctx);
+}
+
 /** Starts a refresh, unless one is under way. */
 function refresh(room: QueryRoom, ctx: QueryContext): void {
   const { refreshing } = room;
   const { watched, awaited } = refreshing;
   if (awaited.size > 0) return;
+  refreshing.isOwed = false;
   refreshing.waiting = refreshing.next.splice(0);
   for (const [bolt, until] of watched) {
     if (until <= ctx.world.now) watched.delete(bolt);
@@ -75,7 +83,7 @@ function answerIfDone(room: QueryRoom, ctx: QueryContext): void {
   const { awaited, waiting, next } = room.refreshing;
   if (awaited.size > 0) return;
   for (const read of waiting.splice(0)) readEnvoys(room, read, ctx);
-  if (next.length > 0) refresh(room, ctx);
+  if (next.length > 0 || room.refreshing.isOwed) refresh(room, ctx);
 }
 
 export function onRefreshed(

@@ -16,6 +16,7 @@ import {
   hex,
   list,
   nullable,
+  optional,
   text,
   trueOrAbsent,
   uint32,
@@ -76,6 +77,7 @@ const failedGroup: Codec<FailedGroup, wire.FailedGroup> = codec(wire.FailedGroup
 export const newcomers: Codec<Request<"newcomers">, wire.Newcomers> = codec(wire.NewcomersSchema, {
   seats: uint32,
   signedOff: uint32,
+  awaited: optional(uint32),
   refused: list(refusedEnrollment, newcomerLimits.refused),
   failed: list(failedGroup, failedGroupLimits.groups),
 });

@@ -21,7 +21,7 @@ import { codec, inline, named, type Body, type Codec, type MessageCodec } from "
 import { count, flag, list, nullable, oneOf, uint32 } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import { boltId, envoyId, hostname } from "./parts.ts";
-import { beacon, fleetRows, type Reply, type Request } from "./peer-parts.ts";
+import { beacon, fleetRows, moveMarks, type Reply, type Request } from "./peer-parts.ts";
 
 /** The most envoys (rows of a fleet) that fit a message of 64 KiB. */
 const rowsMax = 1_024;
@@ -148,9 +148,17 @@ export const tables: Codec<Request<"agent-tables">, wire.TablesAsk> = codec(wire
   requests: named("wants", list(tableRequest, fleetLimits.requests)),
 });
 
-const tableEntries: Codec<TablePart["entries"], Pick<wire.TablesReply_Part, "entries" | "hosts">> = {
-  pack: (entries) => ({ entries: encodeEntries(entries), hosts: encodeHosts(entries) }),
-  unpack: ({ entries, hosts }) => withHosts(readOrThrow(decodeEntries(entries)), hosts),
+const tableEntries: Codec<TablePart["entries"], Pick<wire.TablesReply_Part, "entries" | "hosts" | "moves">> = {
+  pack: (entries) => ({
+    entries: encodeEntries(entries),
+    hosts: encodeHosts(entries),
+    moves: moveMarks.pack(entries.map(({ move }) => move)),
+  }),
+  unpack: ({ entries, hosts, moves }, context) => {
+    const marks = moveMarks.unpack(moves, context);
+    const known = withHosts(readOrThrow(decodeEntries(entries)), hosts);
+    return known.map((entry, at) => (marks[at] === undefined ? entry : { ...entry, move: marks[at] }));
+  },
 };
 
 const tablePart: Codec<TablePart, wire.TablesReply_Part> = codec(wire.TablesReply_PartSchema, {

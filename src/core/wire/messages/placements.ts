@@ -1,15 +1,23 @@
 /** The messages by which bolts hand envoys over, take them out, and find out which bolt serves them. */
 import { isServedRow, type ServedRow } from "../../fleet-model/fleet-row.ts";
-import { Malformed } from "../../kernel/bytes.ts";
+import { decodeHealth, encodeHealth } from "../../fleet-model/run-codec.ts";
+import type { Health } from "../../fleet-model/run.ts";
+import { Malformed, readOrThrow } from "../../kernel/bytes.ts";
 import { duplicateLimits } from "../../protocol/duplicates.ts";
 import type { TakeOut } from "../../protocol/moves.ts";
-import { movingLimits, type LastHeard, type MoveNotice } from "../../protocol/moving.ts";
+import {
+  noticesMax,
+  type HandedOverEnvoy,
+  type LastHeard,
+  type LastState,
+  type MoveNotice,
+} from "../../protocol/moving.ts";
 import { expectedMax, locationsMax, takenMax, type EnvoyLocation, type PolicyReference } from "../../protocol/peer.ts";
 import { codec, group, named, type Codec } from "../codec.ts";
 import { clamped, count, flag, list, moment, nullable, oneOf, optional, text, uint64 } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
-import { boltId, envoyId, hostname, placement, receipt, rowId } from "./parts.ts";
-import { envoyName, fleetRow, type Reply, type Request } from "./peer-parts.ts";
+import { boltId, envoyId, facts, hostname, placement, receipt, rowId } from "./parts.ts";
+import { envoyName, fleetRow, software, type Reply, type Request } from "./peer-parts.ts";
 
 const arrivalsMax = 400;
 const placedBy = oneOf(wire.PlacedBy);
@@ -56,17 +64,32 @@ const notice: Codec<MoveNotice, wire.MoveNotice> = codec(wire.MoveNoticeSchema, 
   row: servedRow,
   from: boltId,
   to: boltId,
-  sinceMs: count,
+  sinceMs: moment,
   heard: optional(lastHeard),
 });
 
 export const moving: Codec<Request<"moving">, wire.Moving> = codec(wire.MovingSchema, {
-  notices: list(notice, movingLimits.page),
+  notices: list(notice, noticesMax),
 });
 
-const underway: Codec<Request<"arrived">["envoys"][number], wire.Underway> = codec(wire.UnderwaySchema, {
+export const fleetsChanged: Codec<Request<"fleets-changed">, wire.FleetsChanged> = codec(wire.FleetsChangedSchema, {
+  bolts: list(boltId),
+});
+
+const health: Codec<Health, Uint8Array> = { pack: encodeHealth, unpack: (packed) => readOrThrow(decodeHealth(packed)) };
+
+const lastState: Codec<LastState, wire.LastState> = codec(wire.LastStateSchema, {
+  health,
+  heard: optional(lastHeard),
+  agent: optional(software),
+  facts,
+  sinceMs: moment,
+});
+
+const underway: Codec<HandedOverEnvoy, wire.Underway> = codec(wire.UnderwaySchema, {
   envoy: envoyId,
   to: placement,
+  last: optional(lastState),
 });
 
 export const arrived: Codec<Request<"arrived">, wire.Arrived> = codec(wire.ArrivedSchema, {
@@ -75,6 +98,7 @@ export const arrived: Codec<Request<"arrived">, wire.Arrived> = codec(wire.Arriv
 
 export const arrivedReply: Codec<Reply<"arrived">, wire.ArrivedReply> = codec(wire.ArrivedReplySchema, {
   envoys: list(envoyId),
+  listed: list(envoyId),
 });
 
 export const reassign: Codec<Request<"reassign">, wire.Reassign> = codec(wire.ReassignSchema, {
@@ -112,17 +136,18 @@ const takenOut: Codec<Reply<"reconcile-envoys">["out"][number], wire.TakenOut> =
   kind: named("replaced", takeOutKind),
 });
 
-export const reconcileReply: Codec<Reply<"reconcile-envoys">, wire.TakenReply> = codec(wire.TakenReplySchema, {
-  receipts: list(receipt, takenMax),
-  out: list(takenOut, takenMax),
-});
-
 const location: Codec<EnvoyLocation, wire.Located> = codec(wire.LocatedSchema, {
   envoy: envoyId,
   hostname,
   state: named("is", oneOf(wire.EnvoyState)),
   placement,
   placedBy,
+});
+
+export const reconcileReply: Codec<Reply<"reconcile-envoys">, wire.TakenReply> = codec(wire.TakenReplySchema, {
+  receipts: list(receipt, takenMax),
+  out: list(takenOut, takenMax),
+  awaited: list(location, takenMax),
 });
 
 export const located: Codec<Reply<"located">, wire.LocatedReply> = codec(wire.LocatedReplySchema, {

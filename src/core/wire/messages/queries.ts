@@ -1,6 +1,6 @@
 /** The messages by which a bolt asks another about its envoys, their agents and their runs. */
 import { create } from "@bufbuild/protobuf";
-import { parseSoftware, softwareKey, type Software } from "../../fleet-model/agent.ts";
+import { softwareKey } from "../../fleet-model/agent.ts";
 import type { FleetRow } from "../../fleet-model/fleet-row.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
 import { runPageMax } from "../../protocol/durable.ts";
@@ -36,7 +36,16 @@ import * as wire from "../gen/spanner_pb.ts";
 import { runDownload, boltId, envoyId, facts, hostname, rowId, run } from "./parts.ts";
 import { runFailures } from "./failures.ts";
 import { fleetVersion } from "./fleets.ts";
-import { envoyName, fleetRow, fleetRows, idPrefix, type Reply, type Request } from "./peer-parts.ts";
+import {
+  envoyName,
+  fleetRow,
+  fleetRows,
+  idPrefix,
+  moveMarks,
+  software,
+  type Reply,
+  type Request,
+} from "./peer-parts.ts";
 import type { OwnNames } from "../../fleet-model/packed-facts.ts";
 import { isFactText, type FactName } from "../../policy/facts.ts";
 
@@ -103,12 +112,6 @@ export const envoyQuery: Codec<EnvoyQuery, wire.EnvoysAsk> = codec(wire.EnvoysAs
   at: nullable(fleetVersion),
 });
 
-const software: Codec<Software, wire.Software> = {
-  pack: ({ level, version, authors = "", hindrance }) =>
-    create(wire.SoftwareSchema, { level, version: version ?? undefined, authors, hindrance: hindrance ?? "" }),
-  unpack: ({ level, version, authors, hindrance }) => parseSoftware(level, version ?? "", authors, hindrance),
-};
-
 /**
  * A "program" is one distinct `Software` that agents report. A page of envoys lists at most this many, so that it fits
  * a message whatever versions agents report. An agent with a further program counts as unknown.
@@ -142,29 +145,37 @@ function byEnvoy<T>(rows: readonly FleetRow[], valueAt: (at: number) => T | unde
 const pageRows = fleetRows(envoyPageMax);
 const takenOutRows = absentIfEmpty(fleetRows(takenOutMax), new Uint8Array(0));
 
-/** The maps `agents` and `seen` travel as lists that are parallel to the rows. */
+/** The maps travel as lists that are parallel to the rows. */
 export const envoysReply: Codec<Reply<"envoys">, wire.EnvoysReply> = {
-  pack: ({ version, rows, more, agents, seen, takenOut }) =>
+  pack: ({ version, rows, more, agents, seen, moves, takenOut }) =>
     create(wire.EnvoysReplySchema, {
       stand: fleetVersion.pack(version),
       rows: pageRows.pack(rows),
       more,
       ...(agents && packAgents(rows, agents)),
       seenMs: seen === undefined ? [] : rows.map(({ envoy }) => count.pack(seen.get(envoy) ?? 0)),
+      moves: moveMarks.pack(rows.map(({ envoy }) => moves?.get(envoy))),
       takenOut: takenOutRows.pack(takenOut),
     }),
   unpack: (packed, context) => {
     const rows = pageRows.unpack(packed.rows, context);
     const programs = packed.software.slice(0, programsMax).map((one) => software.unpack(one, context));
+    const moves = moveMarks.unpack(packed.moves, context);
     return {
       version: fleetVersion.unpack(packed.stand, context),
       rows,
       more: packed.more,
       agents: byEnvoy(rows, (at) => programs[(packed.agents[at] ?? 0) - 1]),
       seen: byEnvoy(rows, (at) => count.unpack(packed.seenMs[at] ?? 0n, context) || undefined),
+      moves: byEnvoy(rows, (at) => moves[at]),
       takenOut: takenOutRows.unpack(packed.takenOut, context),
     };
   },
+};
+
+const moveMark: Codec<EnvoyDetail["move"], wire.MoveMarks | undefined> = {
+  pack: (move) => moveMarks.pack([move]),
+  unpack: (packed, context) => moveMarks.unpack(packed, context)[0],
 };
 
 const envoyDetail: Codec<Omit<EnvoyDetail, "isRoughlySeen">, wire.EnvoyFound> = codec(wire.EnvoyFoundSchema, {
@@ -174,6 +185,7 @@ const envoyDetail: Codec<Omit<EnvoyDetail, "isRoughlySeen">, wire.EnvoyFound> = 
   agent: optional(software),
   facts,
   download: runDownload,
+  move: moveMark,
 });
 
 export const envoyReply: Codec<Reply<"envoy">, wire.EnvoyReply> = codec(wire.EnvoyReplySchema, {

@@ -28,7 +28,6 @@ import {
   whyNotNamed,
   type EnrollmentReply,
 } from "../enrollment/enrollment.ts";
-import { endRenamedMove } from "../moves/known-moves.ts";
 import { arrivedState, renamedRecord } from "../records/placement-transitions.ts";
 import { mustWait, writeRecord, writeRecords } from "../records/record-writer.ts";
 import * as refusals from "../refusals.ts";
@@ -181,13 +180,12 @@ export function onRelayedRename(
   ctx.note({ what: "envoy-renamed", detail: renameText(envoy, record.hostname, hostname) });
 }
 
-/** Takes in renames at other bolts: frees the old hostnames of envoys that left this one, and ends moves under them. */
+/** Takes in renames at other bolts: frees the old hostnames of envoys that left this one. */
 export function followRenames(
   room: EnvoysRoom,
   { envoys }: Extract<RoomEvent, { type: "renamed" }>,
   ctx: EnvoysContext,
 ): void {
-  for (const renamed of envoys) endRenamedMove(room, renamed, ctx.world);
   const records = envoys.flatMap(({ envoy, hostname, placement }): EnvoyRecord[] => {
     const record = room.ledger.get(envoy)?.record;
     if (record?.state.type !== "moved" || record.hostname === hostname || room.writing.has(envoy)) return [];

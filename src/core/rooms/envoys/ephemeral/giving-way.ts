@@ -16,7 +16,6 @@ import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import type { Refusal } from "../../../kernel/refusal.ts";
 import { tokenPatternOf } from "../../../pattern/ephemeral.ts";
 import type { CallId, World } from "../../context.ts";
-import { openMove } from "../moves/known-moves.ts";
 import { silentCadences } from "../records/presence.ts";
 import * as refusals from "../refusals.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
@@ -51,7 +50,7 @@ export function makePlace(
   storeOwedSignOffs(room, ctx);
   const isOfToken = (envoy: EnvoyId): boolean =>
     isHere(room, envoy) && room.ephemeral.machines.get(envoy)?.pattern === token.pattern;
-  const isSeated = (envoy: EnvoyId): boolean => holdsSeat(room, envoy, world);
+  const isSeated = (envoy: EnvoyId): boolean => holdsSeat(room, envoy);
   const freeing = [...room.ephemeral.deleting].filter(isSeated).length;
   let vacant: number | undefined;
   const byToken = (freed: number): Refusal | null =>
@@ -87,7 +86,7 @@ function placeless(room: EnvoysRoom): EnvoyId[] {
 
 /** Frees a seat for a newcomer at a peer whose license counts this bolt's machines too. The reply waits for the disk. */
 export function freeSeat(room: EnvoysRoom, call: CallId, ctx: EnvoysContext): void {
-  if (!giveWay(room, (envoy) => holdsSeat(room, envoy, ctx.world), call, ctx)) ctx.refuse(call, refusals.busy);
+  if (!giveWay(room, (envoy) => holdsSeat(room, envoy), call, ctx)) ctx.refuse(call, refusals.busy);
   else room.ephemeral.lendsUntil = ctx.world.now + lendsFor;
 }
 
@@ -125,10 +124,8 @@ function isHere({ ledger }: EnvoysRoom, envoy: EnvoyId): boolean {
   return ledger.get(envoy)?.record.state.type !== "moved";
 }
 
-function holdsSeat(room: EnvoysRoom, envoy: EnvoyId, world: World): boolean {
-  const { served, absent, ledger } = room;
-  if (served.get(envoy) !== undefined || served.absent().has(envoy) || absent.awaited.has(envoy)) return true;
-  return ledger.isPromised(envoy) && openMove(room, envoy, world)?.to === world.self;
+function holdsSeat({ served, absent }: EnvoysRoom, envoy: EnvoyId): boolean {
+  return served.get(envoy) !== undefined || served.absent().has(envoy) || absent.awaited.has(envoy);
 }
 
 const offlineIn = memoized(({ rows }: Chunk) =>

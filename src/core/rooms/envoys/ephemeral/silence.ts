@@ -13,12 +13,12 @@ export function hasSignedOff({ served, absent }: EnvoysRoom, envoy: EnvoyId): bo
 
 /** False for any machine that is not ephemeral. One that is not served is offline if it was before, or is overdue. */
 export function isOfflineEphemeral(room: EnvoysRoom, envoy: EnvoyId, { now, config }: World): boolean {
-  const { ephemeral, served, absent, moving } = room;
+  const { ephemeral, served, absent } = room;
   const machine = ephemeral.machines.get(envoy);
   if (machine === undefined || machine.hasAsked) return false;
   const isOffline = served.get(envoy)?.isOffline;
   if (isOffline !== undefined) return isOffline;
-  if ((absent.heard.get(envoy) ?? moving.known.get(envoy)?.heard)?.isOffline === true) return true;
+  if (absent.heard.get(envoy)?.isOffline === true) return true;
   return now - Math.max(machine.changedAt, served.listensSince()) >= silentCadences * config.checkinUs;
 }
 
@@ -48,14 +48,15 @@ export function lastSignOf({ served }: EnvoysRoom, envoy: EnvoyId, machine: Ephe
 }
 
 /**
- * Carries the silence of a moving machine over from before its move. Both times of a notice are by the clock of the
+ * Carries the silence of a moving machine over from before its move. Both times are by the clock of the
  * source, so clocks that differ do no harm.
  */
 function followMove(room: EnvoysRoom, envoy: EnvoyId, machine: EphemeralMachine, world: World): void {
-  const move = room.moving.known.get(envoy);
-  if (move?.heard === undefined || move.sinceMs === 0 || machine.silentSince !== null) return;
-  if (room.served.get(envoy) === undefined && !mayBeWatchedElsewhere(room, envoy, world))
-    machine.silentSince = move.sinceAt - ofMs(Math.max(0, move.sinceMs - move.heard.seenMs));
+  const { at = 0, sinceMs = 0 } = room.handed.machines.get(envoy) ?? {};
+  const seenMs = room.absent.heard.get(envoy)?.seenMs ?? 0;
+  if (sinceMs === 0 || seenMs === 0 || machine.silentSince !== null || mayBeWatchedElsewhere(room, envoy, world))
+    return;
+  machine.silentSince = at - ofMs(Math.max(0, sinceMs - seenMs));
 }
 
 /** Only the source of a move knows whether a rollout needs the machine. */

@@ -27,7 +27,7 @@ import { nameOf, ownName } from "../../../roster/names.ts";
 import type { World } from "../../context.ts";
 import { whyNoWrites } from "../../storage.ts";
 import { offer } from "./hand-over.ts";
-import { awaitsConfirmation, isMovable, isOfferedBack } from "./known-moves.ts";
+import { isMovable, isOfferedBack } from "./arrivals.ts";
 import * as refusals from "../refusals.ts";
 import { envoysLimits, refuseHandOver, type EnvoysRoom, type EnvoysContext } from "../state.ts";
 import { accepts, whyNotAccepted } from "../../accepted-bolts.ts";
@@ -89,7 +89,7 @@ export function drainAfter(room: EnvoysRoom, request: DrainRequest, world: World
         to: request.to,
         perS: Math.min(Math.max(request.perS, 1), drainLimits.perS),
         isPaused: false,
-        began: room.moves.orderedDrain?.began ?? room.ledger.held() + underwayFrom(room, world),
+        began: room.moves.orderedDrain?.began ?? leftToDrain(room, world) + underwayFrom(room, world),
       };
     case "pause":
     case "resume":
@@ -136,7 +136,7 @@ export function continueDrain(room: EnvoysRoom, ctx: EnvoysContext): void {
 /** Offers the envoy to its target, or records that it has none. Returns false when it is skipped for now. */
 function handOverDrained(room: EnvoysRoom, envoy: EnvoyId, drain: Drain, others: Targets, ctx: EnvoysContext): boolean {
   const record = room.ledger.get(envoy)?.record;
-  if (!isMovable(room, record, ctx.world) || room.offers.has(envoy) || room.writing.has(envoy)) return false;
+  if (!isMovable(room, record) || room.offers.has(envoy) || room.writing.has(envoy)) return false;
   if (isBackedOff(room, envoy, ctx.world.now)) return false;
   const choice = drainTarget(record, drain, others, ctx.world, room.moves.refused.get(envoy)?.times);
   if (choice === null) refuseHandOver(room, { type: "own" }, envoy, refusals.noTarget, ctx);
@@ -160,28 +160,38 @@ export function drainReport(room: EnvoysRoom, drain: Drain | null, plan: MoveRep
   };
 }
 
-/** Served envoys, and the expected ones that can be moved or await their confirmation. */
-function leftToDrain(room: EnvoysRoom, world: World): number {
-  const isLeft = (envoy: EnvoyId): boolean => {
-    const record = room.ledger.get(envoy)?.record;
-    return awaitsConfirmation(room, record, world) || isMovable(room, record, world);
-  };
-  return room.ledger.held() + [...room.ledger.expectedEnvoys()].filter(isLeft).length;
+/** The machines for which the drain waits. Without any, the bolt is drained and can be switched off. */
+export function awaitedByDrain(room: EnvoysRoom, world: World): number {
+  return leftToDrain(room, world) + awaitedIn(underwayReport(room, world));
 }
 
-/** How many envoys were handed over and have not arrived anywhere. */
+/** Served envoys, and the expected ones that can be moved or whose source may be letting them go. */
+function leftToDrain(room: EnvoysRoom, world: World): number {
+  const { ledger, handed } = room;
+  const isLeft = (envoy: EnvoyId): boolean => {
+    const record = ledger.get(envoy)?.record;
+    const mayCome = record !== undefined && world.now < handed.promisesUntil && !isOfferedBack(room, record, world);
+    return mayCome || isMovable(room, record);
+  };
+  return ledger.held() + [...ledger.expectedEnvoys()].filter(isLeft).length;
+}
+
+/** How many envoys were handed over, and have not arrived anywhere or are still in this bolt's fleet. */
 export function underwayFrom(room: EnvoysRoom, world: World): number {
-  return room.ledger.underway() + offeredBack(room, world).length;
+  const hasArrived = (envoy: EnvoyId): boolean => !room.handed.machines.has(envoy) && !room.ledger.isPromised(envoy);
+  const leaving = [...room.handed.leaving.keys()].filter(hasArrived);
+  return room.ledger.underway() + offeredBack(room, world).length + leaving.length;
 }
 
 export function underwayReport(room: EnvoysRoom, world: World): Pick<MoveReport, "underway" | "unawaited"> {
   const all = room.ephemeral.machines.size === 0 ? [] : [...envoysUnderway(room, world)];
-  const unawaited = all.filter((envoy) => isOfflineEphemeral(room, envoy, world)).length;
+  const isGone = (envoy: EnvoyId): boolean => !room.handed.untold.has(envoy) && !room.handed.leaving.has(envoy);
+  const unawaited = all.filter((envoy) => isGone(envoy) && isOfflineEphemeral(room, envoy, world)).length;
   return { underway: underwayFrom(room, world), ...(unawaited > 0 && { unawaited }) };
 }
 
 function* envoysUnderway(room: EnvoysRoom, world: World): Generator<EnvoyId, void, undefined> {
-  yield* room.ledger.underwayEnvoys();
+  for (const { envoy } of room.ledger.underwayEnvoys()) yield envoy;
   for (const { envoy } of offeredBack(room, world)) yield envoy;
 }
 

@@ -1,31 +1,30 @@
 /**
  * Hand-over of an envoy (PL-11, PL-13). The source serves it until the target has stored the offer; then the source
  * stores *moved*, and answers the agent with a signed redirect. An offer without a reply changes nothing: the grant it
- * may have left at the target serves no agent. The source remembers the envoy until it has arrived at the target.
+ * may have left at the target serves no agent. What follows is in departures.ts and arrivals.ts.
  *
  *   held --offer--> (target: granted) --took--> moved --agent checks in there--> (target: held) --arrived--> done
  *                                     --refused, late--> held
  */
 import { extended } from "../../../kernel/collections.ts";
 import { canRise, comparePlacements, isSamePlacement } from "../../../fleet-model/placement.ts";
-import { placementOf, type EnvoyRecord, type PlacedBy } from "../../../fleet-model/record.ts";
+import { isUnderway, placementOf, type EnvoyRecord, type PlacedBy } from "../../../fleet-model/record.ts";
 import type { SignedReceipt } from "../../../fleet-model/statement.ts";
-import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
+import type { BoltId } from "../../../kernel/id.ts";
 import { cover } from "../../../kernel/coverage.ts";
 import { done, refused, type Outcome, type Refusal } from "../../../kernel/refusal.ts";
-import { after, ofMs } from "../../../kernel/time.ts";
+import { ofMs } from "../../../kernel/time.ts";
 import type { AdminRequest } from "../../../protocol/admin.ts";
 import type { OfferedEnvoy, PeerReply, PeerRequest, PolicyReference } from "../../../protocol/peer.ts";
 import { findBolt, nameOf, ownName } from "../../../roster/names.ts";
 import { restatedBy } from "../../../roster/policy-order.ts";
 import type { CallId, CallOutcome, World } from "../../context.ts";
 import { whyNoWrites } from "../../storage.ts";
-import { confirmPromise, isMovable, openMove } from "./known-moves.ts";
-import { findEnvoy, type HandedOverEnvoy } from "../records/ledger.ts";
+import { awaitPromises, isMovable } from "./arrivals.ts";
+import { findEnvoy } from "../records/ledger.ts";
 import { arrivedState, handedOverRecord, offeredIn, offerOf, onOffer } from "../records/placement-transitions.ts";
 import { hasPush } from "../push/push.ts";
-import { isFull, mustWait, writeRecord, writeRecords } from "../records/record-writer.ts";
-import { fetchOffered, releaseSource } from "../runs/fetching.ts";
+import { isFull, mustWait, writeRecord } from "../records/record-writer.ts";
 import * as refusals from "../refusals.ts";
 import {
   envoysLimits,
@@ -43,7 +42,6 @@ const offerTimeout = ofMs(5_000);
 const relayTimeout = ofMs(10_000);
 
 type Reassign = Extract<AdminRequest, { type: "reassign" }>;
-type Done = { readonly envoy: EnvoyId; readonly record: EnvoyRecord; readonly dryRun: boolean };
 
 /** `spanner bolt reassign`: an operator moves one envoy. The request is passed on unless this bolt is the source. */
 export function reassign(room: EnvoysRoom, call: CallId, request: Reassign, ctx: EnvoysContext): void {
@@ -109,8 +107,7 @@ function beginReassign(
   const judged = judge(room, text, to, ctx.world);
   if (!judged.ok) return refuse(caller, judged.refusal, ctx);
   const record = judged.value;
-  if (dryRun)
-    return answerReassigned(caller, { envoy: record.envoy, record: handedOverRecord(record, to, false), dryRun }, ctx);
+  if (dryRun) return answerReassigned(caller, handedOverRecord(record, to, false), dryRun, ctx);
   offer(room, record, { to, by: "operator", caller }, ctx);
 }
 
@@ -136,8 +133,7 @@ function judge(room: EnvoysRoom, text: string, to: BoltId, world: World): Outcom
     return isElsewhere ? refused(refusals.placementChanged(text, ownName(world))) : found;
   }
   const record = found.value;
-  const { envoy } = record;
-  if (!isMovable(room, record, world)) return refused(notHere(room, envoy, text, to, world));
+  if (!isMovable(room, record)) return refused(notHere(found.value, text, to, world));
   if (to === world.self) return refused(refusals.targetIsSource(nameOf(world, to)));
   const member = world.roster.view().byId.get(to);
   if (member?.standing.status !== "member") return refused(refusals.targetNotAMember(nameOf(world, to)));
@@ -154,10 +150,11 @@ function judge(room: EnvoysRoom, text: string, to: BoltId, world: World): Outcom
 }
 
 /** The refusal for an envoy that this bolt cannot hand over. If the envoy is on its way elsewhere, it says where. */
-function notHere(room: EnvoysRoom, envoy: EnvoyId, text: string, wanted: BoltId, world: World): Refusal {
-  const move = openMove(room, envoy, world);
-  if (move === null || move.to === world.self) return refusals.placementChanged(text, ownName(world));
-  return refusals.movingTo(move.row.hostname, nameOf(world, move.to), nameOf(world, wanted));
+function notHere(record: EnvoyRecord, text: string, wanted: BoltId, world: World): Refusal {
+  if (!isUnderway(record.state)) return refusals.placementChanged(text, ownName(world));
+  const listed = world.machines.rowOf(record.envoy)?.bolt;
+  const at = listed === undefined || listed === world.self ? placementOf(record).owner : listed;
+  return refusals.movingTo(record.hostname, nameOf(world, at), nameOf(world, wanted));
 }
 
 /** Takes the offer of a peer: the envoy is granted a placement here, and served once its agent presents that. */
@@ -176,6 +173,7 @@ export function takeOffer(
   if (reaction.type === "superseded") {
     return ctx.respond(call, { type: "superseded", by: reaction.by, receipt: reaction.receipt });
   }
+  awaitPromises(room, ctx.world);
   if (reaction.write === null) return ctx.respond(call, { type: "accepted" });
   writeRecord(room, reaction.write, true, { type: "took", call }, ctx);
 }
@@ -271,77 +269,14 @@ function isBetter(reply: Superseded, ours: OfferedEnvoy): reply is Superseded & 
 }
 
 /** Answers the caller of a hand-over that is on disk. */
-export function answerReassigned(caller: OperatorCaller, { envoy, record, dryRun }: Done, ctx: EnvoysContext): void {
-  const { hostname } = record;
+export function answerReassigned(
+  caller: OperatorCaller,
+  record: EnvoyRecord,
+  dryRun: boolean,
+  ctx: EnvoysContext,
+): void {
+  const { envoy, hostname } = record;
   const placement = placementOf(record);
   if (caller.type === "admin") ctx.respond(caller.call, { type: "reassigned", envoy, hostname, placement, dryRun });
   else ctx.respond(caller.call, { type: "reassigned", envoy, hostname, placement });
-}
-
-/**
- * Asks each target of hand-overs which of the envoys have checked in there, a page at a time and once an interval while
- * any are under way. If a target cannot be reached, its agents may have gone to other bolts, so a random linked bolt is
- * asked instead.
- */
-export function checkArrivals(room: EnvoysRoom, ctx: EnvoysContext): void {
-  const { now, links, config, roster, self } = ctx.world;
-  if (room.arrivalCheckAt === null || room.arrivalCheckAt > now) return;
-  const targets = room.ledger.targets();
-  room.arrivalCheckAt = targets.length === 0 ? null : after(now, config.tier1Us);
-  const others = roster.view().members.flatMap(({ id }) => (id !== self && links.has(id) ? [id] : []));
-  for (const target of targets) {
-    const bolt = links.has(target) ? target : ctx.random.pick(others);
-    if (bolt === undefined || room.arrivalChecks.has(target)) continue;
-    // The page begins at a random place, or machines that never arrive could fill every page.
-    const envoys = room.ledger.underwayTo(target, envoysLimits.arrivals, (count) => ctx.random.below(count));
-    room.arrivalChecks.add(target);
-    ctx.call({ bolt }, { type: "arrived", envoys }, config.tier1Us, { type: "arrivals", target });
-  }
-}
-
-/** Asks about the next page at once if `seen`, the number of arrivals just stored, is at least half a page. */
-export function checkArrivalsSooner(room: EnvoysRoom, seen: number, ctx: EnvoysContext): void {
-  if (room.arrivalCheckAt !== null && seen * 2 >= envoysLimits.arrivals) room.arrivalCheckAt = ctx.world.now;
-}
-
-/** Schedules a check for arrivals, unless there is one. */
-export function expectArrival(room: EnvoysRoom, ctx: EnvoysContext): void {
-  room.arrivalCheckAt ??= after(ctx.world.now, ctx.world.config.tier1Us);
-}
-
-/** Answers which envoys are known to have taken that placement or a higher one, or were removed, and whose runs are here. */
-export function answerArrivals(
-  room: EnvoysRoom,
-  call: CallId,
-  from: BoltId,
-  envoys: readonly HandedOverEnvoy[],
-  ctx: EnvoysContext,
-): void {
-  for (const asked of envoys) confirmPromise(room, asked, ctx.world);
-  fetchOffered(room, envoys, from, ctx);
-  const arrived = envoys.filter(
-    ({ envoy, to }) => hasArrived(room.ledger.get(envoy)?.record, to) && releaseSource(room, envoy, from, ctx.world),
-  );
-  ctx.respond(call, { type: "arrived", envoys: arrived.map(({ envoy }) => envoy) });
-}
-
-function hasArrived(record: EnvoyRecord | undefined, to: HandedOverEnvoy["to"]): boolean {
-  if (record === undefined || record.state.type === "granted") return false;
-  // An envoy may be handed on before its agent has heard of the first hand-over.
-  if (record.state.type === "moved" && record.state.agent !== "arrived") return false;
-  return comparePlacements(placementOf(record), to) >= 0;
-}
-
-export function onArrivals(outcome: CallOutcome, target: BoltId, room: EnvoysRoom, ctx: EnvoysContext): void {
-  room.arrivalChecks.delete(target);
-  if (!outcome.ok || outcome.reply.type !== "arrived" || ctx.world.storeFailed !== null) return;
-  const records = outcome.reply.envoys.flatMap((envoy) => arrivedRecord(room, envoy, target));
-  writeRecords(room, records, ctx);
-}
-
-function arrivedRecord(room: EnvoysRoom, envoy: EnvoyId, target: BoltId): EnvoyRecord[] {
-  const record = room.ledger.get(envoy)?.record;
-  if (record?.state.type !== "moved" || record.state.agent === "arrived" || record.state.to.owner !== target) return [];
-  if (room.writing.has(envoy)) return [];
-  return [{ ...record, state: arrivedState(record.state.to) }];
 }

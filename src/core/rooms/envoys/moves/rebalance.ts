@@ -55,7 +55,7 @@ import {
   underwayReport,
 } from "./drain.ts";
 import { offer } from "./hand-over.ts";
-import { isMovable } from "./known-moves.ts";
+import { isMovable } from "./arrivals.ts";
 import * as refusals from "../refusals.ts";
 import {
   envoysLimits,
@@ -130,7 +130,7 @@ export function onRebalanceEnded(room: EnvoysRoom): void {
  */
 function bringHome(room: EnvoysRoom, envoy: EnvoyId, ctx: EnvoysContext): boolean {
   const record = room.ledger.get(envoy)?.record;
-  if (!isMovable(room, record, ctx.world) || room.offers.has(envoy)) return false;
+  if (!isMovable(room, record) || room.offers.has(envoy)) return false;
   const choice = homeTarget(record, ctx.world);
   if (choice === null) {
     if (homeOf(record, ctx.world) === null) room.moves.refused.delete(envoy);
@@ -148,7 +148,7 @@ function bringHome(room: EnvoysRoom, envoy: EnvoyId, ctx: EnvoysContext): boolea
 
 function isMisplaced(room: EnvoysRoom, envoy: EnvoyId, world: World): boolean {
   const record = room.ledger.get(envoy)?.record;
-  return isMovable(room, record, world) && homeTarget(record, world) !== null;
+  return isMovable(room, record) && homeTarget(record, world) !== null;
 }
 
 export function rebalanceReport(
@@ -190,7 +190,7 @@ export function continueReport(room: EnvoysRoom, ctx: EnvoysContext): void {
   planning.looked += page.length;
   for (const envoy of page) {
     const record = room.ledger.get(envoy)?.record;
-    if (isMovable(room, record, ctx.world)) count(planning, choose?.(record) ?? null);
+    if (isMovable(room, record)) count(planning, choose?.(record) ?? null);
   }
   if (planning.looked < planning.envoys.length) return;
   room.moves.reports.shift();

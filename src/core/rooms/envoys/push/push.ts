@@ -12,8 +12,8 @@
  */
 import { cover } from "../../../kernel/coverage.ts";
 import { boltGone } from "../../../fleet-model/agent.ts";
-import type { EnvoyRecord } from "../../../fleet-model/record.ts";
-import { assertNever, required } from "../../../kernel/assert.ts";
+import { isUnderway, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
+import { assertNever } from "../../../kernel/assert.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import type { Refusal, RefusalCode } from "../../../kernel/refusal.ts";
 import { after, ofMs, type Micros } from "../../../kernel/time.ts";
@@ -59,7 +59,7 @@ const tryingFor = ofMs(10_000);
 /** Envoys checked in one step, and under way at once. */
 const pageMax = 500;
 
-/** Starts a push of envoys that this bolt serves. */
+/** Starts a push of envoys that this bolt lists. */
 export function push(room: EnvoysRoom, caller: PushCaller, { choice, dryRun }: PushOptions, ctx: EnvoysContext): void {
   const noWrites = whyNoWrites(ctx.world);
   if (noWrites !== null) return refusePush(caller, noWrites, ctx);
@@ -99,12 +99,25 @@ export function onPushStored(room: EnvoysRoom, number: number, envoys: readonly 
   const { now } = ctx.world;
   for (const envoy of envoys) {
     room.pushes.storing.delete(envoy);
-    room.served.setPushed(envoy, true, now);
+    notePush(room, envoy, now);
     if (job === undefined) continue;
     if (now < job.until) ctx.push(envoy, pushTimeout, { type: "pushed", job: number, envoy });
     else count(room, job, envoy, false);
   }
   if (job !== undefined) answerIfDone(room, number, job, ctx);
+}
+
+/** A push waits with the served envoy, for an expected one, or with the record of one that is on its way from here. */
+function notePush({ ledger, served }: EnvoysRoom, envoy: EnvoyId, now: Micros): void {
+  const entry = ledger.get(envoy);
+  if (entry?.record.state.type === "granted") served.keepPush(envoy);
+  else if (entry !== undefined && isUnderway(entry.record.state))
+    ledger.put({ ...entry, record: withPush(entry.record) });
+  else served.setPushed(envoy, true, now);
+}
+
+function withPush(record: EnvoyRecord): EnvoyRecord {
+  return { ...record, state: { type: "moved", to: placementOf(record), agent: "pushed" } };
 }
 
 /** Pushes machines for a rollout. Nothing waits for the disk, since the rollouts room asks again after a restart. */
@@ -152,7 +165,8 @@ function storeNextPage(room: EnvoysRoom, number: number, job: PushJob, ctx: Envo
   if (envoys.length === 0 || job.dryRun) return answerIfDone(room, number, job, ctx);
   const { now, wallMs } = ctx.world;
   const writes = envoys.map((envoy) => {
-    const presence = required(room.served.presenceOf(envoy, now, wallMs), "a served envoy has no entry");
+    const absent = { seenMs: 0, cadenceMs: 0, isOffline: true, ...room.absent.heard.get(envoy) };
+    const presence = room.served.presenceOf(envoy, now, wallMs) ?? absent;
     return { type: "presence", envoy, presence: { ...presence, isPushed: true } } as const;
   });
   for (const envoy of envoys) room.pushes.storing.add(envoy);
@@ -174,7 +188,7 @@ export function withLatePush(room: EnvoysRoom, record: EnvoyRecord): EnvoyRecord
   const { envoy, state } = record;
   const isLate = state.type === "moved" && state.agent === "underway" && hasPush(room, envoy);
   if (isLate) cover("a push met a hand-over");
-  return isLate ? { ...record, state: { ...state, agent: "pushed" } } : record;
+  return isLate ? withPush(record) : record;
 }
 
 /** The entries at a start. A push that met a hand-over is on disk beside the record, and is added to it again. */
@@ -183,7 +197,7 @@ export function withSavedPushes({ envoys, presence }: Pick<SavedState, "envoys" 
   return envoys.map((entry) => {
     const { envoy, state } = entry.record;
     if (state.type !== "moved" || state.agent !== "underway" || !pushed.has(envoy)) return entry;
-    return { ...entry, record: { ...entry.record, state: { ...state, agent: "pushed" } } };
+    return { ...entry, record: withPush(entry.record) };
   });
 }
 
@@ -196,15 +210,20 @@ function answerIfDone(room: EnvoysRoom, number: number, job: PushJob, ctx: Envoy
 
 /** The candidates of a job in reverse order, for the last one is taken first. */
 function chosenBy(room: EnvoysRoom, choice: PushSelection): { readonly left: EnvoyId[]; readonly unknown: string[] } {
-  if (choice.type !== "names") return { left: [...room.ledger.heldEnvoys()].reverse(), unknown: [] };
+  if (choice.type !== "names")
+    return { left: [...room.ledger.heldEnvoys(), ...[...room.served.absent().keys()].sort()].reverse(), unknown: [] };
   const left = new Set<EnvoyId>();
   const unknown: string[] = [];
   for (const name of choice.names) {
     const found = findEnvoy(room.ledger, name);
-    if (found.ok && found.value.state.type === "held") left.add(found.value.envoy);
+    if (found.ok && isListed(room, found.value)) left.add(found.value.envoy);
     else unknown.push(name);
   }
   return { left: [...left].reverse(), unknown };
+}
+
+function isListed({ served }: EnvoysRoom, { envoy, state }: EnvoyRecord): boolean {
+  return state.type === "held" || served.absent().has(envoy);
 }
 
 function isReady({ left, underway }: PushJob): boolean {
@@ -213,7 +232,7 @@ function isReady({ left, underway }: PushJob): boolean {
 
 function isChosen(room: EnvoysRoom, { pattern }: PushJob, envoy: EnvoyId): boolean {
   const record = room.ledger.get(envoy)?.record;
-  if (record?.state.type !== "held") return false;
+  if (record === undefined || !isListed(room, record)) return false;
   if (pattern === null) return true;
   const parsed = parsePattern(pattern);
   return parsed.ok && matches(parsed.value, record.hostname);
@@ -221,7 +240,7 @@ function isChosen(room: EnvoysRoom, { pattern }: PushJob, envoy: EnvoyId): boole
 
 /** Counts an envoy by result: without an acknowledgement it is queued, or unreachable when it is offline. */
 function count(room: EnvoysRoom, job: PushJob, envoy: EnvoyId, isDelivered: boolean): void {
-  const isOffline = room.served.get(envoy)?.isOffline === true;
+  const isOffline = room.served.get(envoy)?.isOffline ?? room.served.absent().get(envoy)?.reachability === "offline";
   const result: PushResult = isDelivered ? "delivered" : isOffline ? "unreachable" : "queued";
   job.underway--;
   const hostname = room.ledger.get(envoy)?.record.hostname;

@@ -18,6 +18,7 @@ import { parseEnvoyId, type BoltId, type EnvoyId } from "../../../kernel/id.ts";
 import { compareText, sorted } from "../../../kernel/collections.ts";
 import { done, refused, type Outcome } from "../../../kernel/refusal.ts";
 import { isHostname, type Hostname } from "../../../pattern/hostname.ts";
+import type { HandedOverEnvoy } from "../../../protocol/moving.ts";
 import * as refusals from "../refusals.ts";
 import { RemovalLog } from "../removals/removal-log.ts";
 import { removedRecord } from "./placement-transitions.ts";
@@ -35,12 +36,6 @@ export interface LedgerEntry {
  */
 export function isRemembered(entry: LedgerEntry | undefined): boolean {
   return entry?.assignment === null && entry.record.token === null && isEnrolling(entry.record.state);
-}
-
-/** An envoy that was handed over and has not arrived at its target. */
-export interface HandedOverEnvoy {
-  readonly envoy: EnvoyId;
-  readonly to: Placement;
 }
 
 export class Ledger {
@@ -131,11 +126,6 @@ export class Ledger {
     return this.#enrolling.size;
   }
 
-  /** Number of envoys that were offered to this bolt and have not arrived. */
-  promised(): number {
-    return this.#promised.size;
-  }
-
   isPromised(envoy: EnvoyId): boolean {
     return this.#promised.has(envoy);
   }
@@ -172,14 +162,8 @@ export class Ledger {
     yield* this.#promised;
   }
 
-  /** Envoys on their way from here, then those that were offered. */
-  *movingEnvoys(): Generator<EnvoyId, void, undefined> {
-    yield* this.underwayEnvoys();
-    yield* this.#promised;
-  }
-
-  *underwayEnvoys(): Generator<EnvoyId, void, undefined> {
-    for (const envoys of this.#underwayByTarget()) yield* envoys.keys();
+  *underwayEnvoys(): Generator<HandedOverEnvoy, void, undefined> {
+    for (const envoys of this.#underwayByTarget()) for (const [envoy, to] of envoys) yield { envoy, to };
   }
 
   /** Number of envoys that were handed over and have not arrived. */

@@ -6,7 +6,7 @@ import { failedWrite } from "../../storage.ts";
 import { serve } from "../check-in/check-in.ts";
 import { elsewhereReply, placedReply, waitReply } from "../check-in/replies.ts";
 import { enrolledReply, refusedReply } from "../enrollment/enrollment.ts";
-import { answerReassigned } from "../moves/hand-over.ts";
+import { askForOrder } from "../moves/departures.ts";
 import type { LedgerEntry } from "./ledger.ts";
 import { pushTimeout } from "../push/push.ts";
 import * as refusals from "../refusals.ts";
@@ -44,7 +44,7 @@ export function answerStored(
       // An agent with an open stream comes at once, and is told where to go.
       ctx.push(record.envoy, pushTimeout, null);
       if (answer.caller.type === "own") return;
-      return answerReassigned(answer.caller, { envoy: record.envoy, record, dryRun: false }, ctx);
+      return askForOrder(room, { caller: answer.caller, record }, ctx);
     case "superseded": {
       const refusal = refusals.placementChanged(record.hostname, "The bolt that was asked");
       return refuseHandOver(room, answer.caller, record.envoy, refusal, ctx);

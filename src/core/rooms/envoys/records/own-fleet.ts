@@ -118,9 +118,10 @@ export class OwnFleet {
         if (before !== undefined) gone.add(before.key);
         continue;
       }
-      const { agent = before?.agent, facts = before?.facts, withinMs } = heard;
+      const { agent = before?.agent, facts = before?.facts, withinMs, move } = heard;
       const seenMs = heard.agent === undefined ? Math.max(heard.seenMs, before?.seenMs ?? 0) : heard.seenMs;
-      const entry = { key: entryKeyOf(envoy), serial: serial + 1, agent, seenMs, withinMs, facts: facts ?? undefined };
+      const state = { key: entryKeyOf(envoy), serial: serial + 1, agent, seenMs, withinMs, facts: facts ?? undefined };
+      const entry = move === undefined ? state : { ...state, move };
       if (before !== undefined && isStillTrue(before, entry)) continue;
       entries.push(entry);
       serial++;

@@ -1,7 +1,8 @@
 /**
  * Reconciliation: a bolt that was fenced, or has an old disk, learns which of its envoys have left. It asks every
  * member which of them it serves, and believes only the agents' receipts (PL-16, PL-18). Until then it would count them
- * twice. Members also report which envoys were taken out of the fleet meanwhile (PL-19).
+ * twice. Members also report which envoys were taken out of the fleet meanwhile (PL-19), and which were handed over to
+ * them, so that a restored bolt makes a forgotten hand-over again.
  *
  *   idle --fenced, fence lifted, envoys reported elsewhere--> asking: each member once, page by page, also members that
  *                                                             are linked much later
@@ -9,17 +10,22 @@
  *   asking --all have answered--> waiting for that, else idle
  */
 import { movedRowsOf } from "../../../fleet-model/fleet-tree.ts";
-import { comparePlacements } from "../../../fleet-model/placement.ts";
+import { canRise, compareHeights, comparePlacements } from "../../../fleet-model/placement.ts";
 import { placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import type { SignedReceipt } from "../../../fleet-model/statement.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import { after, micros, ofMs, type Micros } from "../../../kernel/time.ts";
-import { takenMax, type PeerReply } from "../../../protocol/peer.ts";
+import { takenMax, type EnvoyLocation, type PeerReply } from "../../../protocol/peer.ts";
 import { limitOf } from "../../../protocol/tiny-limits.ts";
 import type { CallId, CallOutcome, RoomEvent, World } from "../../context.ts";
 import type { EnvoysContext, EnvoysRoom, Reconciliation } from "../state.ts";
 import { arrivedState, removedRecord } from "./placement-transitions.ts";
-import { writeRecords } from "./record-writer.ts";
+import { writeRecord, writeRecords } from "./record-writer.ts";
+import { accepts } from "../../accepted-bolts.ts";
+import { isMovable } from "../moves/arrivals.ts";
+import { arrivalOf } from "../moves/handed.ts";
+import { hasPush } from "../push/push.ts";
+import { toLocated } from "./lookup.ts";
 
 type Taken = Extract<PeerReply, { type: "reconcile-envoys" }>;
 
@@ -82,12 +88,15 @@ export function onServedElsewhere(
   reconcileOnce(room, ctx);
   if (at === undefined || !links.has(at.bolt) || room.reconciliation.restartAt <= after(now, config.tier1Us)) return;
   const envoys = at.envoys.slice(0, takenMax);
-  ctx.call({ bolt: at.bolt }, { type: "reconcile-envoys", envoys }, reconciliationTimeout, { type: "receipts" });
+  ctx.call({ bolt: at.bolt }, { type: "reconcile-envoys", envoys }, reconciliationTimeout, {
+    type: "receipts",
+    bolt: at.bolt,
+  });
 }
 
 /** Takes the reply to a question between two rounds. If none came, the next round asks again. */
-export function onReceipts(room: EnvoysRoom, outcome: CallOutcome, ctx: EnvoysContext): void {
-  if (outcome.ok && outcome.reply.type === "reconcile-envoys") storeTaken(room, outcome.reply, ctx);
+export function onReceipts(room: EnvoysRoom, outcome: CallOutcome, bolt: BoltId, ctx: EnvoysContext): void {
+  if (outcome.ok && outcome.reply.type === "reconcile-envoys") storeTaken(room, outcome.reply, bolt, ctx);
 }
 
 /**
@@ -151,7 +160,8 @@ export function answerTaken(room: EnvoysRoom, call: CallId, envoys: readonly Env
   });
   const receipts = known.flatMap(({ state }) => (state.type === "held" ? [state.receipt] : []));
   const out = known.flatMap(({ envoy, state }) => (state.type === "removed" ? [{ envoy, ...state }] : []));
-  ctx.respond(call, { type: "reconcile-envoys", receipts, out });
+  const awaited = envoys.flatMap((envoy) => (arrivalOf(room, envoy) && room.ledger.get(envoy)?.record) ?? []);
+  ctx.respond(call, { type: "reconcile-envoys", receipts, out, awaited: toLocated(awaited) });
 }
 
 /** Takes a member's reply to one page: stores which envoys have moved or were removed, and asks for the next page. */
@@ -160,7 +170,7 @@ export function onTaken(room: EnvoysRoom, outcome: CallOutcome, bolt: BoltId, ct
   if (next === undefined) return;
   // A member that does not reply is asked again in an interval.
   if (!outcome.ok || outcome.reply.type !== "reconcile-envoys") return void room.reconciliation.awaited.delete(bolt);
-  storeTaken(room, outcome.reply, ctx);
+  storeTaken(room, outcome.reply, bolt, ctx);
   const { envoys } = room.reconciliation;
   if (next >= envoys.length && envoys.some((envoy) => isListedAt(room, bolt, ownRecord(room, envoy))))
     reconcileOnce(room, ctx);
@@ -178,10 +188,32 @@ function isListedAt(room: EnvoysRoom, owner: BoltId, record: EnvoyRecord | null)
   return row !== undefined && comparePlacements({ ...row, owner }, placementOf(record)) > 0;
 }
 
-function storeTaken(room: EnvoysRoom, { receipts, out }: Taken, ctx: EnvoysContext): void {
+function storeTaken(room: EnvoysRoom, { receipts, out, awaited }: Taken, bolt: BoltId, ctx: EnvoysContext): void {
   const gone = receipts.flatMap((receipt) => movedRecord(room, receipt, ctx));
   const records = [...gone, ...out.flatMap((one) => tombstone(room, one))];
-  if (ctx.world.storeFailed === null) writeRecords(room, records, ctx);
+  if (ctx.world.storeFailed !== null) return;
+  writeRecords(room, records, ctx);
+  // The member's word is enough, as it would be for an order to reassign the envoy.
+  if (accepts(ctx.world, bolt))
+    for (const one of awaited) if (one.placement.owner === bolt) handOverAgain(room, one, ctx);
+}
+
+function handOverAgain(
+  room: EnvoysRoom,
+  { envoy, hostname, placement: to, placedBy }: EnvoyLocation,
+  ctx: EnvoysContext,
+): void {
+  const record = ownRecord(room, envoy);
+  if (record === null || !isMovable(room, record) || room.offers.has(envoy)) return;
+  if (!canRise(to) || compareHeights(to, placementOf(record)) <= 0) return;
+  const state = { type: "moved", to, agent: hasPush(room, envoy) ? "pushed" : "underway" } as const;
+  writeRecord(
+    room,
+    { ...record, hostname, placedBy, state },
+    true,
+    { type: "reassigned", caller: { type: "own" } },
+    ctx,
+  );
 }
 
 /** The new record of an envoy whose agent has a higher placement at another bolt. */
@@ -189,7 +221,9 @@ function movedRecord(room: EnvoysRoom, { message }: SignedReceipt, { world }: En
   const { envoy, hostname, placement, genesis } = message;
   const record = ownRecord(room, envoy);
   if (record === null || genesis !== world.roster.view().genesis) return [];
-  if (placement.owner === world.self || comparePlacements(placement, placementOf(record)) <= 0) return [];
+  // Of two bolts that were handed the same placement, the agent has reached the other one.
+  const isTwin = arrivalOf(room, envoy) !== undefined && compareHeights(placement, placementOf(record)) === 0;
+  if (placement.owner === world.self || (!isTwin && comparePlacements(placement, placementOf(record)) <= 0)) return [];
   return [{ ...record, hostname, state: arrivedState(placement) }];
 }
 

@@ -13,6 +13,7 @@ import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import type { CallId, World } from "../../context.ts";
 import type { LedgerEntry } from "./ledger.ts";
 import { envoysLimits, type EnvoysRoom, type EnvoysContext, type PendingAnswer } from "../state.ts";
+import { handedWrites } from "../moves/departures.ts";
 import { lastHeardWrites } from "./absent.ts";
 
 /**
@@ -27,13 +28,13 @@ export function writeRecord(
 ): void {
   room.writing.add(record);
   const continuation = { type: "write", forCall: orderOf(answer), record, answer } as const;
-  const heard = lastHeardWrites(room, record, ctx.world);
+  const beside = [...lastHeardWrites(room, record, ctx.world), ...handedWrites(room, record, ctx.world)];
   if (isSigned) {
     const assignment = assignmentOf(extended(record, { placement: placementOf(record) }), ctx.world);
-    return ctx.store(heard, [{ type: "assignment", assignment, record }], continuation);
+    return ctx.store(beside, [{ type: "assignment", assignment, record }], continuation);
   }
   const assignment = room.ledger.get(record.envoy)?.assignment ?? null;
-  ctx.store([{ type: "envoy", record, assignment }, ...heard], [], continuation);
+  ctx.store([{ type: "envoy", record, assignment }, ...beside], [], continuation);
 }
 
 /** The record to store for an agent, and the placement that it is sent to, which need not be that of the record. */
@@ -74,9 +75,10 @@ export function isFull({ ledger }: EnvoysRoom): boolean {
 export function writeRecords(room: EnvoysRoom, records: readonly EnvoyRecord[], ctx: EnvoysContext): void {
   if (records.length === 0) return;
   for (const record of records) room.writing.add(record);
-  const writes = records.map((record) => {
-    return { type: "envoy", record, assignment: room.ledger.get(record.envoy)?.assignment ?? null } as const;
-  });
+  const writes = records.flatMap((record) => [
+    { type: "envoy", record, assignment: room.ledger.get(record.envoy)?.assignment ?? null } as const,
+    ...handedWrites(room, record, ctx.world),
+  ]);
   ctx.store(writes, [], { type: "arrived", records });
 }
 

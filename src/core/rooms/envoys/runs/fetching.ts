@@ -21,7 +21,7 @@ import { hasDeparted, isLost } from "../../../roster/view.ts";
 import type { CallOutcome, World } from "../../context.ts";
 import { keeperOf } from "../../copy-keeper.ts";
 import { whyNoWrites } from "../../storage.ts";
-import type { HandedOverEnvoy } from "../records/ledger.ts";
+import type { HandedOverEnvoy } from "../../../protocol/moving.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 import { leftWrite, noteLeft, type Fetch, type RunsState } from "./runs-state.ts";
 import { traceSeries } from "./series.ts";

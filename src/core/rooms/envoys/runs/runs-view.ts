@@ -1,12 +1,10 @@
 /** Shows the series, the hours and the missing runs of this bolt to the room that answers questions. */
-import { isFailing } from "../../../fleet-model/run.ts";
 import { shortened } from "../../../fleet-model/run-series.ts";
 import { leftBoltsMax, type RunsView } from "../../../protocol/runs.ts";
 import type { World } from "../../context.ts";
-import { awaitedRow } from "../moves/known-moves.ts";
 import type { EnvoysRoom } from "../state.ts";
 import { awaitedBolts, wouldBeKept } from "./fetching.ts";
-import { currentFailures, fetchedFailures } from "./series.ts";
+import { currentFailures } from "./series.ts";
 import { dropSettled, failedGroups } from "./failed-and-gone.ts";
 
 export function runsView(room: EnvoysRoom, world: World): RunsView {
@@ -14,14 +12,12 @@ export function runsView(room: EnvoysRoom, world: World): RunsView {
   return {
     candidates: () => [...runs.failures.keys()],
     failingCount: () => {
-      const awaited = [...room.moving.known.keys()].flatMap((envoy) => awaitedRow(room, envoy, world) ?? []);
       const { failed, degraded } = served.counters();
-      return failed + degraded + awaited.filter(({ status }) => isFailing(status)).length;
+      return failed + degraded;
     },
     failingOf: (envoy) => {
-      const awaited = awaitedRow(room, envoy, world);
-      const failures = awaited === undefined ? currentFailures(room, envoy) : fetchedFailures(runs, awaited);
-      const hostname = (awaited ?? served.get(envoy))?.hostname;
+      const failures = currentFailures(room, envoy);
+      const hostname = (served.get(envoy) ?? served.absent().get(envoy))?.hostname;
       return failures === undefined || hostname === undefined ? null : { envoy, hostname, failures };
     },
     seriesOf: (envoy) => {

@@ -3,7 +3,6 @@
  * before, and they are stored with it, so they outlast the runs that are kept. Where the run before is not known, as
  * after a move or an upgrade, the series are traced back through the stored runs (fetching.ts).
  */
-import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
 import { isFailing, isNewestRun, type Health, type Run } from "../../../fleet-model/run.ts";
 import { failuresOf, tracedBack, type RunFailures } from "../../../fleet-model/run-series.ts";
 import type { EnvoyId } from "../../../kernel/id.ts";
@@ -27,17 +26,11 @@ export function keepFailures(runs: RunsState, envoy: EnvoyId, failures: RunFailu
   else runs.failures.set(envoy, failures);
 }
 
-/** The failures in the newest run of a served envoy; undefined if it has none, or they are not known. */
-export function currentFailures({ runs, served }: EnvoysRoom, envoy: EnvoyId): RunFailures | undefined {
+/** The failures in the newest run of an envoy; undefined if it has none, or they are not known. */
+export function currentFailures({ runs, served, handed }: EnvoysRoom, envoy: EnvoyId): RunFailures | undefined {
   const failures = runs.failures.get(envoy);
-  const health = served.get(envoy)?.health;
+  const health = (served.get(envoy) ?? handed.machines.get(envoy))?.health;
   return failures !== undefined && health !== undefined && isNewestRun(health, failures) ? failures : undefined;
-}
-
-/** The same for an envoy that is on its way here, by the runs that were fetched. */
-export function fetchedFailures(runs: RunsState, { envoy, lastRun }: FleetRow): RunFailures | undefined {
-  const failures = runs.failures.get(envoy);
-  return failures !== undefined && failures.number === lastRun ? failures : undefined;
 }
 
 export function failedResources(room: EnvoysRoom, envoy: EnvoyId): readonly string[] | null {

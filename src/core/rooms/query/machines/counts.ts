@@ -1,36 +1,38 @@
 /**
  * What the listing adds to a status. The heartbeat of a bolt is newer than the copy of its fleet, so its counts stand
- * unless the listing knows better: of machines that move, that nobody serves, or that another bolt has taken.
+ * unless the listing knows better: of machines that nobody serves, or that another bolt has taken.
  */
 import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
 import { Chunk, type FleetTree } from "../../../fleet-model/fleet-tree.ts";
 import { append, memoized } from "../../../kernel/collections.ts";
 import type { BoltId } from "../../../kernel/id.ts";
 import { countEnvoy, noEnvoys, type Counters, type Sums } from "../../../protocol/fleet.ts";
-import type { OpenMove } from "../../../protocol/moving.ts";
+import type { MovingRow } from "../../../protocol/machines.ts";
 import type { StatusReport } from "../../../protocol/status.ts";
 import type { UnservedReport } from "../../../protocol/unserved.ts";
 import { nameOf } from "../../../roster/names.ts";
 import type { World } from "../../context.ts";
 import { whyGone } from "../../gone-bolts.ts";
-import { firstRows, unservedIn } from "../unserved/unserved.ts";
+import type { QueryRoom } from "../state.ts";
+import { firstRows, unservedAt, unservedIn } from "../unserved/unserved.ts";
 import { servedIn, type Listing } from "./listing.ts";
+import { movingIn } from "./moving.ts";
 
 export type ListedCounts = Pick<StatusReport, "moving" | "overdue" | "arriving" | "unserved" | "recounted">;
 
 const hostnamesNamed = 3;
 
-/** A move that a higher placement has overtaken is in no list, and so is not counted. */
-export function movingCounts({ bolts, ranking }: Listing, open: readonly OpenMove[], world: World): ListedCounts {
-  const moves = open.filter(({ row, to }) => !bolts.has(to) || ranking.rowOf(row.envoy)?.row === row);
+/** Those at a bolt that is gone or silent are unserved instead. */
+export function movingCounts(listing: Listing, room: QueryRoom, world: World): ListedCounts {
+  const moves = movingIn(listing, room, world).filter(({ bolt }) => unservedAt(room, bolt, world) === undefined);
   if (moves.length === 0) return {};
-  const countersOf = (some: readonly OpenMove[]): Counters => countersIn(new Chunk(some.map(({ row }) => row)));
-  const byTarget = new Map<BoltId, OpenMove[]>();
-  for (const move of moves) append(byTarget, move.to, move);
+  const countersOf = (some: readonly MovingRow[]): Counters => countersIn(new Chunk(some.map(({ row }) => row)));
+  const byTarget = new Map<BoltId, MovingRow[]>();
+  for (const one of moves) append(byTarget, one.bolt, one);
   const arriving = [...byTarget].map(([bolt, own]) => {
     return { bolt, name: nameOf(world, bolt), counters: countersOf(own) };
   });
-  const overdue = countersOf(moves.filter(({ isOverdue }) => isOverdue));
+  const overdue = countersOf(moves.filter(({ move }) => move.isOverdue));
   return { moving: moves.length, arriving, ...(overdue.envoys > 0 && { overdue }) };
 }
 
@@ -41,12 +43,9 @@ export function correctedCounts(listing: Listing, world: World): ListedCounts {
     return { bolt, name: nameOf(world, bolt), why, counters, enrolled: enrolled.length, hostnames };
   });
   const recounted: (readonly [BoltId, Counters])[] = [];
-  for (const [bolt, { reported, tree, arriving }] of listing.bolts) {
+  for (const [bolt, { reported, tree }] of listing.bolts) {
     if (tree === reported || whyGone(bolt, world) !== null) continue;
-    const kept = servedIn(tree).size - arriving.length;
-    // Those that are still on their way are offline, and `movingCounts` has them.
-    const onTheirWay = arriving.filter(({ reachability }) => reachability === "offline");
-    if (kept < servedIn(reported).size) recounted.push([bolt, countersWithout(servedIn(tree), onTheirWay)]);
+    if (servedIn(tree).size < servedIn(reported).size) recounted.push([bolt, countersWithout(servedIn(tree), [])]);
   }
   return {
     ...(unserved.length > 0 && { unserved }),

@@ -11,6 +11,7 @@ import { isEphemeral } from "../../../pattern/ephemeral.ts";
 import type { World } from "../../context.ts";
 import { whyGone } from "../../gone-bolts.ts";
 import { heldFacts, RowFacts } from "../facts.ts";
+import { detailOf } from "../presence.ts";
 import type { QueryRoom } from "../state.ts";
 import { unservedAt } from "../unserved/unserved.ts";
 import { factIndexOf } from "../../../fleet-model/fact-index.ts";
@@ -25,8 +26,8 @@ export function displacedAmong(room: QueryRoom, rows: readonly SourcedRow[], wor
     const facts = heldFacts(room, bolt, row.envoy, world);
     const address = mainAddressOf(facts);
     if (address !== null) append(dead, address, row.envoy);
-    // Facts do not move with a dead machine. It must not come back for that, under a name that is in no DNS.
-    const isStranded = whyGone(bolt, world) !== null || room.moving.reportOf(row, bolt)?.isOverdue === true;
+    // A dead machine may have lost its facts in a move. It must not come back for that, under a name that is in no DNS.
+    const isStranded = whyGone(bolt, world) !== null || detailOf(room, bolt, row, world).move?.isOverdue === true;
     if (facts === undefined && isMoved(row) && isStranded) unknown.push(row.envoy);
   }
   const taken = new Set<string>();

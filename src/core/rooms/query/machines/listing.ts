@@ -2,7 +2,7 @@
  * Says which machines exist, at which bolt and in which state (QU-120). Whatever lists, counts or previews machines reads
  * this, and never the fleets that bolts report: those lag while machines move, and stand still once a bolt is gone.
  *
- *   reported --with the machines on their way to it--> ranked against all others --without those that have left--> listed
+ *   reported --ranked against all others--> without the machines that have left --> listed
  *
  * Nothing here changes the state of the bolt, so a status may ask. The fleets are immutable, and are the same objects
  * for as long as nothing changes.
@@ -24,8 +24,6 @@ export interface Listed {
   readonly reported: FleetTree;
   /** Its machines. A row that says that a machine was removed is among them, for the merge with other bolts' answers. */
   readonly tree: FleetTree;
-  /** The rows of `tree` that only the notice of a move has. */
-  readonly arriving: readonly FleetRow[];
   /** The machines that enrolled at a gone bolt and never checked in. Only `envoys expected` lists them. */
   readonly enrolled: readonly FleetRow[];
 }
@@ -39,52 +37,31 @@ export interface Listing {
 
 /** Asks for a listing other than the present one. */
 export interface Supposing {
-  /** Earlier versions of some fleets. Notices have no versions, so no move is shown then (QU-2). */
+  /** Earlier versions of some fleets. */
   readonly earlier?: ReadonlyMap<BoltId, FleetTree>;
   readonly removed?: BoltId;
 }
 
-const cachesOf = memoized((_: QueryRoom) => ({ ranking: new Ranking(), added: changer(), dropped: changer() }));
+const cachesOf = memoized((_: QueryRoom) => ({ ranking: new Ranking(), dropped: changer() }));
 const none: readonly never[] = [];
 
 export function listingOf(room: QueryRoom, world: World, { earlier, removed }: Supposing = {}): Listing {
-  const { ranking, added, dropped } = cachesOf(room);
+  const { ranking, dropped } = cachesOf(room);
   const view = world.roster.view();
-  const reports = new Map<
-    BoltId,
-    ReportedFleet & Pick<Listed, "reported"> & { readonly moves: readonly RowChange[] }
-  >();
+  const reports = new Map<BoltId, ReportedFleet>();
   for (const { id, standing: member } of view.admitted) {
     const isDeparted = id === removed || hasDeparted(view, id);
     if (member.status !== "member" && !isDeparted && id !== world.self) continue;
-    const reported = earlier?.get(id) ?? (id === world.self ? ownReport(room, world) : lastFleetOf(room, id)?.tree);
-    if (reported === undefined) continue;
-    const moves = earlier === undefined ? room.moving.changesOf(id, reported) : none;
+    const tree = earlier?.get(id) ?? (id === world.self ? ownReport(room, world) : lastFleetOf(room, id)?.tree);
     const standing = isDeparted ? "departed" : view.fenced.has(id) ? "fenced" : "active";
-    reports.set(id, {
-      reported,
-      moves,
-      standing,
-      tree: added(
-        reported,
-        moves.filter(({ after }) => after !== null),
-      ),
-    });
+    if (tree !== undefined) reports.set(id, { tree, standing });
   }
   ranking.rank(reports);
   const bolts = new Map<BoltId, Listed>();
-  for (const [bolt, { reported, moves }] of reports) {
-    const ranked = ranking.fleetOf(bolt);
+  for (const [bolt, { tree: reported }] of reports) {
     const unseen = room.lastFleets.inherited.has(bolt) ? [...(lastFleetOf(room, bolt)?.enrolled ?? none)] : none;
-    if (moves.length + unseen.length === 0) {
-      bolts.set(bolt, { reported, tree: ranked, arriving: none, enrolled: none });
-      continue;
-    }
-    const counts = (row: FleetRow | null): row is FleetRow => row !== null && ranking.rowOf(row.envoy)?.row === row;
-    const left = new Set(moves.map(({ before, after }) => (after === null ? before : null)).filter(counts));
-    const enrolled = unseen.filter((row) => counts(row) && !left.has(row));
-    const tree = dropped(ranked, removalsOf([...left, ...enrolled]));
-    bolts.set(bolt, { reported, tree, arriving: moves.map(({ after }) => after).filter(counts), enrolled });
+    const enrolled = unseen.filter((row) => ranking.rowOf(row.envoy)?.row === row);
+    bolts.set(bolt, { reported, tree: dropped(ranking.fleetOf(bolt), removalsOf(enrolled)), enrolled });
   }
   return { bolts, ranking };
 }

@@ -10,6 +10,7 @@ import { listingOf, servedIn, type Listing, type Supposing } from "./listing.ts"
 import type { BoltId } from "../../../kernel/id.ts";
 import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
 import { compareHeights } from "../../../fleet-model/placement.ts";
+import { movingIn } from "./moving.ts";
 import { Ranking } from "./ranking.ts";
 
 /**
@@ -38,6 +39,7 @@ export function machinesView(room: QueryRoom, world: World, isInStep: () => bool
       return listed === undefined ? null : servedIn(listed.tree);
     },
     rowOf: (envoy) => current().ranking.rowOf(envoy),
+    moving: () => movingIn(current(), room, world),
     takenFrom: (bolt) => listingOf(room, world).ranking.takenFrom(bolt),
     unservedAt: (bolt) => unservedFleets(room, world).find((one) => one.bolt === bolt)?.tree ?? null,
     unservedNamed: (text) =>

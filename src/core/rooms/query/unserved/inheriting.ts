@@ -8,7 +8,7 @@
  *
  * So a third bolt lists all that the standby's copy has, and so does a server that joins in place of the lost one.
  */
-import { fleetRow, isServedRow, type FleetRow, type FleetRowFields } from "../../../fleet-model/fleet-row.ts";
+import { isServedRow, rowWithHealth, type FleetRow } from "../../../fleet-model/fleet-row.ts";
 import { canRise } from "../../../fleet-model/placement.ts";
 import { isEnrolling, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import { noHealth } from "../../../fleet-model/run.ts";
@@ -94,11 +94,8 @@ function continueSearch(room: QueryRoom, bolt: BoltId, search: Search, ctx: Quer
   if (!search.hasReadRecords && search.reading === null && room.replicas.has(bolt)) {
     search.hasReadRecords = true;
     const tree = room.replicas.get(bolt)?.history.tree;
-    const lacking = room.ownFleet.movedTo(bolt).filter((record) => {
-      const row = tree?.get(record);
-      return row === undefined || row.generation !== placementOf(record).generation;
-    });
-    inherit(room, bolt, { rows: lacking.map((record) => rowOf(record)), enrolled: [] }, ctx);
+    const lacking = room.ownFleet.movedTo(bolt).filter((row) => tree?.get(row)?.generation !== row.generation);
+    inherit(room, bolt, { rows: lacking, enrolled: [] }, ctx);
     if (lacking.length > 0) ctx.emit({ type: "dead-bolts" });
   }
   if (search.asked !== null || (search.retryAt !== null && search.retryAt > world.now)) return;
@@ -143,12 +140,8 @@ export function onCopiedFleet(room: QueryRoom, bolt: BoltId, page: LoadPage, ctx
 
 /** The row of a record. Without a copy nothing is known of its runs, or that it was ever online. */
 function rowOf(record: EnvoyRecord, copy?: CopyReading): FleetRow {
-  const { envoy, hostname, placedBy } = record;
-  const { fence, generation } = placementOf(record);
-  const { status, drift, policyVersion, fingerprint, lastNumber, lastRunMs } = copy?.health.get(envoy) ?? noHealth;
-  const reachability: FleetRowFields["reachability"] = copy?.offline.has(envoy) === false ? "online" : "offline";
-  const run = { policyVersion, fingerprint, lastRun: lastNumber, lastRunMs };
-  return fleetRow({ envoy, hostname, fence, generation, placedBy, status, drift, reachability, ...run });
+  const health = copy?.health.get(record.envoy) ?? noHealth;
+  return rowWithHealth({ ...record, ...placementOf(record) }, health, copy?.offline.has(record.envoy) !== false);
 }
 
 function nextPeer(bolt: BoltId, { answered, pause }: Search, { world, random }: QueryContext): BoltId | undefined {

@@ -16,7 +16,7 @@ import type { World } from "../../context.ts";
 import { goneBolts, whyGone } from "../../gone-bolts.ts";
 import type { QueryRoom } from "../state.ts";
 import { lastFleetOf } from "./inherited.ts";
-import { listingOf, type Listing, servedIn, removalsOf } from "../machines/listing.ts";
+import { listingOf, type Listing, servedIn } from "../machines/listing.ts";
 
 /** The unserved envoys of one bolt. */
 export interface UnservedFleet {
@@ -38,11 +38,8 @@ export function unservedIn({ bolts }: Listing, world: World): readonly UnservedF
     const why = whyGone(bolt, world);
     const listed = bolts.get(bolt);
     if (why === null || listed === undefined) return [];
-    const { arriving, enrolled } = listed;
-    const tree = servedIn(listed.tree).with([
-      ...removalsOf(arriving),
-      ...enrolled.map((after) => ({ before: null, after })),
-    ]);
+    const { enrolled } = listed;
+    const tree = servedIn(listed.tree).with(enrolled.map((after) => ({ before: null, after })));
     return tree.size === 0 ? [] : [{ bolt, why, tree, enrolled }];
   });
 }

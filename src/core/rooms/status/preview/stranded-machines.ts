@@ -1,20 +1,18 @@
 /**
  * Finds the machines that know no remaining bolt. An agent learns of a bolt at a check-in, from its fallback list. So one
  * that was last heard before a bolt was admitted cannot know that bolt, and every member has both times: the first from
- * agent tables and notices of moves, the second from the roster. Any other agent is taken to know the bolt.
+ * agent tables, the second from the roster. Any other agent is taken to know the bolt.
  *
  * Ephemeral machines are left out, since one that stays away is most likely gone.
  */
-import { entryKeyOf, entryOf } from "../../../fleet-model/agent-table.ts";
+import { entryKeyOf, entryOf, noAgents } from "../../../fleet-model/agent-table.ts";
 import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import { hasEphemeralForm } from "../../../pattern/ephemeral.ts";
 import type { ListedFleet } from "../../../protocol/machines.ts";
-import type { MovingView } from "../../../protocol/moving.ts";
 import type { World } from "../../context.ts";
 
 export interface Sightings {
-  readonly moving: MovingView;
   /** When this bolt last heard an envoy that it has on record; 0 if it does not know. */
   lastHeardMs(envoy: EnvoyId): number;
 }
@@ -44,14 +42,16 @@ export function strandedMachines(
 ): string[] {
   const knowsStaying = knowsOneOf(staying, world);
   const knowsGoing = going === null ? () => true : knowsOneOf(new Set([going]), world);
-  const { moving } = sightings;
-  const others = world.machines.fleets().filter(({ bolt }) => !staying.has(bolt));
+  const fleets = world.machines.fleets();
+  const moving = new Map(world.machines.moving().map((one) => [one.row.envoy, one]));
+  const others = fleets.filter(({ bolt }) => !staying.has(bolt));
   const placed = others
     .flatMap((fleet) => (fleet.bolt === world.self ? seenHere(fleet, sightings, among) : seenElsewhere(fleet)))
-    .filter(({ row, bolt }) => moving.reportOf(row, bolt) === undefined);
-  const underway = moving.open().flatMap(({ row, to, isOverdue }) => {
-    const bolt = isOverdue || among === "all" ? moving.reportOf(row, to)?.from : undefined;
-    return bolt === undefined ? [] : { row, bolt, seenMs: moving.seenMs(row.envoy) ?? 0 };
+    .filter(({ row }) => !moving.has(row.envoy));
+  const tables = new Map(fleets.map(({ bolt, agents }) => [bolt, agents]));
+  const underway = [...moving.values()].flatMap(({ row, bolt, move }) => {
+    const seenMs = entryOf(tables.get(bolt) ?? noAgents, row.envoy)?.seenMs ?? 0;
+    return move.isOverdue || among === "all" ? { row, bolt: move.from, seenMs } : [];
   });
   const stranded = [...placed, ...underway].filter((one) => one.seenMs > 0 && !knowsStaying(one) && knowsGoing(one));
   return [...new Set(stranded.map(({ row }) => row.hostname))].filter((name) => !hasEphemeralForm(name)).sort();

@@ -23,7 +23,7 @@ function someRecord(random: Random): EnvoyRecord {
 
 function answersOf(ledger: Ledger): unknown {
   const holders = hostnames.map((hostname) => [ledger.holderOf(hostname), ledger.holdersOf(hostname)]);
-  return [holders, [...ledger.awaitedEnvoys()], [...ledger.movingEnvoys()]];
+  return [holders, [...ledger.awaitedEnvoys()], [...ledger.underwayEnvoys()]];
 }
 
 test("BO-6 a ledger that is rebuilt from its entries gives the same answers, in the same order", () => {

@@ -1,5 +1,5 @@
 name: a move breaks off
-about: The target lists the machine as moving while it cannot reach the other bolt.
+about: The target has promised, and its answer is lost. A promise alone gives no row, so the machine stays listed at its bolt.
 bolts: {count: 2, tier1: 5s, checkin: 5s}
 settle: 1m
 steps:
