@@ -15,6 +15,6 @@ steps:
   - {at: 250s, fault: stop, bolt: b3}
 expect:
   - {finally: {answer: leave, is: [left]}}
-  - {at: 249s, expect: {on: b1, counted: 4}}
+  - {at: 249s, expect: {on: b1, counted: 5}}
   - {finally: {that: every envoy served}}
 settle: 3m

@@ -1,9 +1,9 @@
 name: source disk lost after moved
 about: >-
   Two bolts have handed an envoy over and written so, and lose their disks before the agents, which are down, have heard of it:
-  one is put back to a backup, the other starts from nothing and joins again with its old invite. Each agent is served by
-  the bolt it still knows, by the receipt it shows, and the promises at the target serve nobody.
-rules: [PL-4, PL-6]
+  one is put back to a backup, the other starts from nothing and joins again with its old invite. Each agent is first
+  served by the bolt it still knows, by the receipt it shows. That bolt learns of the hand-over from the target, and makes it again.
+rules: [PL-4, PL-6, QU-13]
 bolts: {count: 3, tier1: 5s, checkin: 60s}
 steps:
   - {at: 0s, do: found, on: b3}
@@ -22,6 +22,6 @@ steps:
 expect:
   - finally: {answer: one, is: [reassigned]}
   - finally: {answer: other, is: [reassigned]}
-  - finally: {envoy: web1.b1.example.com, served_by: b1}
-  - finally: {envoy: web1.b2.example.com, served_by: b2}
+  - finally: {envoy: web1.b1.example.com, served_by: b3}
+  - finally: {envoy: web1.b2.example.com, served_by: b3}
   - finally: {that: every envoy served}

@@ -38,7 +38,7 @@ export function strandedFindings(bolt: Bolt, { rooms }: ReturnType<Bolt["image"]
     gossip: { "an exchange of rosters": [gossip.exchanges.running] },
     envoys: {
       "a write of a machine's record": [envoys.writing, envoys.ephemeral.deleting],
-      "a hand-over": [envoys.offers, envoys.handed.asked],
+      "a hand-over": [envoys.offers, envoys.arrivalChecks],
       "the signing of a fallback list": [envoys.fallback.isSigning],
       "a write or a fetch of runs": [envoys.runs.storing, envoys.runs.fetches],
       "a push": [envoys.pushes.jobs, envoys.pushes.storing],

@@ -98,6 +98,12 @@ class Maker {
     await east("spanner pin pinned.east.example.com --to west --yes");
     await east("spanner bolt reassign moved.east.example.com --from east --to west --yes");
     await this.#runUntil("base", "moved.east");
+    if (this.#since(7)) {
+      // It stays on its way.
+      await this.#enroll("away.east", "open");
+      await this.#runUntil("base", "away.east");
+      await east("spanner bolt reassign away.east.example.com --from east --to west --yes");
+    }
     // Only an invite for one key outlasts a restart of its bolt.
     const south = (await site.get<{ key: string }>("south", "/spanner/identity"))?.key;
     await east(

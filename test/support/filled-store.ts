@@ -22,7 +22,12 @@ const kinds = ["api", "build", "cache", "db", "queue", "web", "worker"] as const
 const batch = 1_000;
 
 /** Two in a hundred failed, eight degraded, one has no run; one is offline. */
-export async function fillStore({ dataDir, genesis, bolt, name }: Filled, count: number, nowMs: number): Promise<void> {
+export async function fillStore(
+  { dataDir, genesis, bolt, name }: Filled,
+  count: number,
+  nowMs: number,
+  isOff = (number: number): boolean => number % 100 === 99,
+): Promise<void> {
   const { store, close } = await openDatabaseAt(join(dataDir, "db", "vigo.db"));
   for (let from = 0; from < count; from += batch) {
     const numbers = Array.from({ length: Math.min(batch, count - from) }, (_, at) => from + at);
@@ -33,7 +38,7 @@ export async function fillStore({ dataDir, genesis, bolt, name }: Filled, count:
       const signer = { id: envoy as string as BoltId, sign: () => new Uint8Array(64) };
       const receipt = signReceipt({ genesis, envoy, hostname, placement: firstPlacement(bolt) }, signer);
       const record = { envoy, hostname, placedBy: "route", token: null, state: { type: "held", receipt } } as const;
-      const presence = { seenMs: nowMs, cadenceMs: 3_600_000, isOffline: number % 100 === 99, isPushed: false };
+      const presence = { seenMs: nowMs, cadenceMs: 3_600_000, isOffline: isOff(number), isPushed: false };
       return [
         { type: "envoy", record, assignment: null },
         { type: "presence", envoy, presence },

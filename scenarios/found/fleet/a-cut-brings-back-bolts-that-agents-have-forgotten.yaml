@@ -10,7 +10,7 @@ steps:
   - {at: 1m3s296ms, do: mark, bolt: b1, as: b1-until-63296}
   - {at: 1m3s761ms, do: remove, on: b1, bolt: b2}
   - {at: 1m7s848ms, do: remove, on: b1, bolt: b3}
-  - {at: 1m22s396ms, do: remove-signed, on: b3, bolt: b1, cut: b1-until-63296, via: b2}
+  - {at: 1m22s396ms, do: remove-signed, on: b3, bolt: b1, cut: b1-until-63296}
   - {at: 4m28s, do: repair, activate: true}
   - {at: 4m43s, do: repair, activate: true}
   - {at: 4m58s, do: repair, activate: true}

@@ -9,3 +9,5 @@ steps:
   - {at: 30s, do: reassign, on: b1, envoy: web1.b1.example.com, from: b1, to: b2}
   - {at: 30s1ms, fault: one-way, from: b2, to: b1, until: 80s}
   - {at: 70s, do: read-envoys, on: b2}
+expect:
+  - {at: 70s, expect: {on: b2, counts: {envoys: 0}}}

@@ -1,8 +1,7 @@
 name: the target of a move forgets a machine that has left
 about: >
-  An ephemeral machine signs off while a drain offers it, and the source forgets it after the hand-over. The target kept
-  its promise, and announced the move again when the source had restarted.
-catches: promise-outlives-a-sign-off
+  An ephemeral machine signs off while a drain offers it, and the source forgets it after the hand-over. The target must
+  not list it for long, also after the source has restarted.
 seed: 12
 network: {between: 300ms}
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {segment: europe}, b2: {segment: asia}}}
@@ -15,3 +14,6 @@ steps:
   - {at: 30s, do: drain, on: b2, bolt: b2}
   - {at: 31s, fault: agent-leave, envoys: "web-*"}
   - {at: 1m30s, fault: restart, bolt: b2}
+expect:
+  - {at: 1m, expect: {on: b1, counts: {envoys: 0}}}
+  - {finally: {on: b1, counts: {envoys: 0}}}

@@ -160,7 +160,9 @@ export class MovesJudge implements Judge {
   #judgeHandOver(envoy: SimEnvoy, by: SimProcess, held: Placement, placement: Placement): void {
     const { world } = this.#scene;
     // Only the source tells of a move at once. Others may pass on a later one, or a promise of long ago.
-    const isDirect = by.id === held.owner && placement.generation === held.generation + 1;
+    // A restored source or its clone makes a forgotten hand-over again.
+    const hasMemory = !mayHaveForgotten(this.#scene, by, 0);
+    const isDirect = hasMemory && by.id === held.owner && placement.generation === held.generation + 1;
     const lastUs = this.#placements.servedUs(envoy) - handOverUs;
     const fromUs = isDirect && lastUs > this.#stalledUntilUs ? lastUs : 0;
     const sources = isDirect ? [by] : world.processes;

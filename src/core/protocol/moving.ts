@@ -15,6 +15,7 @@ export interface LastState {
   readonly heard?: LastHeard | undefined;
   readonly agent?: Software | undefined;
   readonly facts?: PackedFacts | undefined;
+  readonly isPushed?: true | undefined;
   /** When it was let go, by the source's clock; 0 if that is not known. */
   readonly sinceMs: number;
 }

@@ -279,8 +279,8 @@ export class Metrics {
     };
     const listed = (): BoltJson["counters"] => (this.#status === undefined ? noEnvoys : listedTotal(this.#status));
     const gauges = [
-      ["vigo_nodes", "Envoys this bolt serves", own],
-      ["vigo_fleet_nodes", "Envoys of all bolts as lists have them, also moving and unserved ones", listed],
+      ["vigo_nodes", "Envoys of this bolt", own],
+      ["vigo_fleet_nodes", "Envoys of all bolts as lists have them, also unserved ones", listed],
     ] as const;
     for (const [name, which, counters] of gauges)
       new Gauge({

@@ -32,6 +32,8 @@ export function announceAddresses({ state }: GossipRoom, beacon: Beacon, ctx: Go
     for (let part = 0; part < profileParts(profile); part++) ctx.multicast({ type: "profile", profile, part });
     return;
   }
+  // A bolt that has just joined cannot tell the release of its peers yet.
+  if (state.peers.size > 0 && [...state.peers.keys()].every((id) => roster.profile(id) === undefined)) return;
   const { genesis, author, incarnation, number } = beacon;
   const addresses = config.addresses.grpc.slice(0, hintedAddressesMax);
   ctx.multicast({ type: "hint", hint: { genesis, author, incarnation, number, addresses } });

@@ -8,6 +8,8 @@ import { clonePlain } from "../../kernel/collections.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import { rateLimitWait, takeFromLimit, type RateLimit, type RateLimits } from "../../kernel/rate-limit.ts";
 import { NextDeadline, after, micros, ofMs, type Deadline, type Micros } from "../../kernel/time.ts";
+import { isEphemeral } from "../../pattern/ephemeral.ts";
+import type { MovingRow } from "../../protocol/machines.ts";
 import type { AdminAnswer } from "../../protocol/admin.ts";
 import { noNewcomers, type NewcomersReport, type RefusedEnrollment } from "../../protocol/newcomers.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
@@ -141,10 +143,15 @@ export class Newcomers implements Room<NoContinuations, NewcomersState> {
     return this.#withRefused(failedAndGone.length === 0 ? status : { ...status, failedAndGone }, world);
   }
 
-  /** Without the word of the bolt itself, its drain waits for the machines that it has, or that are on their way from it. */
+  /**
+   * Without the word of the bolt itself, as while it is switched off, its drain waits for the machines that it has, and
+   * for the permanent ones that are on their way from it.
+   */
   #awaitedBy({ id, counters }: BoltReport, world: World): number {
-    const told = id === world.self ? this.#envoys.awaited(world) : this.#state.reports.get(id)?.awaited;
-    return told ?? counters.envoys + world.machines.moving().filter(({ move }) => move.from === id).length;
+    const reported = world.links.has(id) ? this.#state.reports.get(id)?.awaited : undefined;
+    const isAwaited = ({ row, move }: MovingRow): boolean => move.from === id && !isEphemeral(row);
+    const told = id === world.self ? this.#envoys.awaited(world) : reported;
+    return told ?? counters.envoys + world.machines.moving().filter(isAwaited).length;
   }
 
   /** The status with the enrollments that this bolt and the linked ones refuse, and the machines that have signed off. */

@@ -14,7 +14,19 @@ import {
 } from "../../protocol/moving.ts";
 import { expectedMax, locationsMax, takenMax, type EnvoyLocation, type PolicyReference } from "../../protocol/peer.ts";
 import { codec, group, named, type Codec } from "../codec.ts";
-import { clamped, count, flag, list, moment, nullable, oneOf, optional, text, uint64 } from "../fields.ts";
+import {
+  clamped,
+  count,
+  flag,
+  list,
+  moment,
+  nullable,
+  oneOf,
+  optional,
+  text,
+  trueOrAbsent,
+  uint64,
+} from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import { boltId, envoyId, facts, hostname, placement, receipt, rowId } from "./parts.ts";
 import { envoyName, fleetRow, software, type Reply, type Request } from "./peer-parts.ts";
@@ -84,6 +96,7 @@ const lastState: Codec<LastState, wire.LastState> = codec(wire.LastStateSchema, 
   agent: optional(software),
   facts,
   sinceMs: moment,
+  isPushed: trueOrAbsent,
 });
 
 const underway: Codec<HandedOverEnvoy, wire.Underway> = codec(wire.UnderwaySchema, {

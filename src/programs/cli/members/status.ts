@@ -1,4 +1,5 @@
 /** `spanner status`: the view of this bolt, of all bolts (--all-views), and a comparison of rosters (--verify). */
+import { totalOf, type Counters } from "../../../adapters/status/bolt-state.ts";
 import type { Command } from "commander";
 import { ageText, shortId } from "../../../adapters/wording/amount-text.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
@@ -45,7 +46,18 @@ export function addStatus(spanner: Command, host: CliHost): void {
 
 /** Fetches the status of the bolt that the session talks to. */
 export async function askStatus(session: Session): Promise<StatusJson> {
-  return (await session.ask("status", {})).status;
+  const { status } = await session.ask("status", {});
+  if (!isLastRelease(status)) return status;
+  // For 0.6.0, whose counters lack the machines that are on their way, and which does not say what a drain waits for.
+  const withArriving = (id: string, counters: Counters): Counters =>
+    totalOf([{ counters }, ...(status.arriving ?? []).filter(({ bolt }) => bolt === id)]);
+  const bolts = status.bolts.map((bolt) => ({
+    ...bolt,
+    counters: withArriving(bolt.id, bolt.counters),
+    ...(bolt.marks.includes("draining") && { awaited: bolt.counters.envoys }),
+  }));
+  const recounted = Object.entries(status.recounted ?? {}).map(([id, one]) => [id, withArriving(id, one)] as const);
+  return { ...status, bolts, ...(recounted.length > 0 && { recounted: Object.fromEntries(recounted) }) };
 }
 
 /** For 0.6.0: whether the server runs that release. */

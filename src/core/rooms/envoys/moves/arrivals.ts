@@ -8,12 +8,15 @@ import { isEnrolling, isUnderway, placementOf, type EnvoyRecord } from "../../..
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import { after, micros, ofMs } from "../../../kernel/time.ts";
 import type { Write } from "../../../protocol/durable.ts";
-import type { HandedOverEnvoy, LastHeard } from "../../../protocol/moving.ts";
+import type { HandedOverEnvoy, LastHeard, LastState } from "../../../protocol/moving.ts";
+import { noRunCounts } from "../../../protocol/runs.ts";
 import type { CallId, World } from "../../context.ts";
 import { whyNoWrites } from "../../storage.ts";
 import { hasPush } from "../push/push.ts";
 import { silenceOf } from "../records/absent.ts";
+import { isPlacedAnew } from "../records/presence.ts";
 import { fetchOffered, releaseSource } from "../runs/fetching.ts";
+import { countRun } from "../runs/hours.ts";
 import type { EnvoysContext, EnvoysContinuation, EnvoysRoom } from "../state.ts";
 import { recount } from "./departures.ts";
 import { arrivalOf, handedWrite } from "./handed.ts";
@@ -24,7 +27,7 @@ type Listing = Extract<EnvoysContinuation, { type: "listed" }>;
 const promiseTimeout = ofMs(10_000);
 /** The least time between two searches for overdue machines. */
 const gap = ofMs(1_000);
-const neverHeard: LastHeard = { seenMs: 0, isOffline: true };
+const longSilent: LastHeard = { seenMs: 0, isOffline: true };
 
 /** Takes the machines that a source has let go. The answer to its `call` waits until they are on disk. */
 export function takeHanded(
@@ -38,7 +41,8 @@ export function takeHanded(
   const taken = whyNoWrites(ctx.world) === null ? envoys.filter((one) => isNews(room, one)) : [];
   const writes = taken.flatMap(({ envoy, to, last }): Write[] => {
     if (last === undefined) return [];
-    const presence = { ...(last.heard ?? neverHeard), cadenceMs: 0, isPushed: hasPush(room, envoy) };
+    const isPushed = hasPush(room, envoy) || bringsPush(room, envoy, last);
+    const presence = { ...(last.heard ?? longSilent), cadenceMs: 0, isPushed };
     return [
       { type: "health", envoy, health: last.health },
       { type: "presence", envoy, presence },
@@ -48,7 +52,14 @@ export function takeHanded(
   const listing = { type: "listed", call, from, envoys, taken } as const;
   if (writes.length === 0) return answerSource(room, listing, ctx);
   awaitPromises(room, ctx.world);
-  ctx.store(writes, [], listing);
+  // A disk with health and without hours would pass for one that has not always counted its runs.
+  ctx.store([...writes, ...countRun(room, noRunCounts, ctx.world)], [], listing);
+}
+
+/** An agent gets a push from the source, with its new placement. One that is handed back never goes there. */
+function bringsPush({ ledger }: EnvoysRoom, envoy: EnvoyId, { isPushed }: LastState): boolean {
+  const record = ledger.get(envoy)?.record;
+  return isPushed === true && record !== undefined && isPlacedAnew(record);
 }
 
 function isNews(room: EnvoysRoom, { envoy, to, last }: HandedOverEnvoy): boolean {
@@ -63,13 +74,18 @@ export function onListed(room: EnvoysRoom, listing: Listing, ctx: EnvoysContext)
   for (const { envoy, to, last } of listing.taken) {
     const record = room.ledger.get(envoy)?.record;
     if (last === undefined || record?.state.type !== "granted" || !isSamePlacement(placementOf(record), to)) continue;
-    const { heard = neverHeard, ...state } = last;
-    room.handed.machines.set(envoy, { ...state, to, from: listing.from, at: now });
+    const { heard = longSilent, health, agent, facts, sinceMs } = last;
+    room.handed.machines.set(envoy, { health, agent, facts, sinceMs, to, from: listing.from, at: now });
+    if (bringsPush(room, envoy, last)) room.served.keepPush(envoy);
     room.handed.leaving.delete(envoy);
     room.absent.heard.set(envoy, heard);
     if (!heard.isOffline) room.handed.overdueAt ??= after(now, silenceOf(ctx.world));
-    recount(room, record, ctx);
+    recount(room, record);
   }
+  // The record of an agent that has arrived meanwhile is being stored without the end of its setting.
+  const arriving = listing.taken.filter(({ envoy }) => room.writing.get(envoy)?.state.type === "held");
+  const writes = arriving.map(({ envoy }) => handedWrite(envoy, null));
+  if (writes.length > 0) ctx.store(writes, [], null);
   answerSource(room, listing, ctx);
 }
 
@@ -125,12 +141,15 @@ export function isMovable(room: EnvoysRoom, record: EnvoyRecord | undefined): re
 }
 
 /**
- * Whether the envoy was handed over from here, has arrived nowhere, and was offered back without being let go. The offer
+ * The envoys that were handed over from here, have arrived nowhere, and were offered back without being let go. The offer
  * has replaced the record of the hand-over, but the agent still knows this bolt as its own.
  */
-export function isOfferedBack(room: EnvoysRoom, record: EnvoyRecord, world: World): boolean {
-  const { envoy, state } = record;
-  if (state.type !== "granted" || state.how !== "offered" || state.base?.owner !== world.self) return false;
-  if (isMovable(room, record)) return false;
-  return world.machines.rowOf(envoy) === undefined || world.machines.moving().some(({ row }) => row.envoy === envoy);
+export function offeredBack(room: EnvoysRoom, { self, machines }: World): ReadonlySet<EnvoyId> {
+  const offered = [...room.ledger.expectedEnvoys()].filter((envoy) => {
+    const state = room.ledger.get(envoy)?.record.state;
+    const isBack = state?.type === "granted" && state.how === "offered" && state.base?.owner === self;
+    return isBack && arrivalOf(room, envoy) === undefined;
+  });
+  const moving = new Set(offered.length === 0 ? [] : machines.moving().map(({ row }) => row.envoy));
+  return new Set(offered.filter((envoy) => moving.has(envoy) || machines.rowOf(envoy) === undefined));
 }

@@ -18,6 +18,7 @@ import type { Write } from "../../../protocol/durable.ts";
 import type { HandedOverEnvoy } from "../../../protocol/moving.ts";
 import { runsEarlierRelease } from "../../../roster/releases.ts";
 import type { CallOutcome, World } from "../../context.ts";
+import { carriesPush } from "../push/push.ts";
 import { countAbsent } from "../records/absent.ts";
 import { arrivedState } from "../records/placement-transitions.ts";
 import { writeRecords } from "../records/record-writer.ts";
@@ -84,9 +85,9 @@ export function followHanded(room: EnvoysRoom, record: EnvoyRecord, ctx: EnvoysC
     askSoon(room, now);
   } else if (earlier !== undefined && !isOfRecord(earlier, record)) {
     handed.machines.delete(envoy);
-    if (state.type === "moved" || state.type === "granted") release(room, envoy, earlier.to.owner, ctx);
-    // The agent reports its last run a moment after it has arrived.
-    if (state.type === "held" && self !== null) announce(room, self, after(now, firstPause));
+    if (state.type === "moved" || state.type === "granted") release(room, envoy, earlier.to.owner, now);
+    // An agent reports its last run a moment after it has arrived.
+    else if (self !== null) announce(room, self, after(now, firstPause));
   }
   if (state.type === "held" || state.type === "removed") forgetRow(room, envoy);
 }
@@ -99,15 +100,16 @@ export function forgetRow({ handed }: EnvoysRoom, envoy: EnvoyId): void {
 export function resumeDepartures(room: EnvoysRoom, ctx: EnvoysContext): void {
   if (room.handed.resumeAt === null) return;
   room.handed.resumeAt = null;
-  for (const { envoy, to } of room.ledger.underwayEnvoys()) {
+  const lacking = [...room.ledger.underwayEnvoys()].filter(({ envoy, to }) => {
     const row = ctx.world.machines.rowOf(envoy)?.row;
-    if (row === undefined || compareHeights(row, to) < 0) takeBack(room, envoy, ctx);
-  }
+    return row === undefined || compareHeights(row, to) < 0;
+  });
+  changeRows(room, ctx, () => lacking.forEach(({ envoy }) => takeBack(room, envoy)));
   askSoon(room, ctx.world.now);
 }
 
 /** Lists a machine here again, one step below its placement at the target. */
-function takeBack(room: EnvoysRoom, envoy: EnvoyId, ctx: EnvoysContext): void {
+function takeBack(room: EnvoysRoom, envoy: EnvoyId): void {
   const record = room.ledger.get(envoy)?.record;
   const departure = room.handed.machines.get(envoy);
   if (record === undefined || departure?.from !== null || room.handed.unlisted.has(envoy)) return;
@@ -116,24 +118,31 @@ function takeBack(room: EnvoysRoom, envoy: EnvoyId, ctx: EnvoysContext): void {
   room.handed.leaving.delete(envoy);
   room.handed.unlisted.set(envoy, row);
   room.handed.untold.add(envoy);
-  recount(room, record, ctx);
+  recount(room, record);
 }
 
 /** Stops counting a machine that `bolt` lists. */
-function release(room: EnvoysRoom, envoy: EnvoyId, bolt: BoltId, ctx: EnvoysContext): void {
+function release(room: EnvoysRoom, envoy: EnvoyId, bolt: BoltId, now: Micros): void {
   const row = room.handed.unlisted.get(envoy);
   const record = room.ledger.get(envoy)?.record;
   if (row === undefined || record === undefined) return;
   forgetRow(room, envoy);
   room.handed.leaving.set(envoy, { row, isAnnounced: false });
-  announce(room, bolt, ctx.world.now);
-  recount(room, record, ctx);
+  announce(room, bolt, now);
+  recount(room, record);
 }
 
 /** Follows a change of a row that no record has caused. */
-export function recount(room: EnvoysRoom, record: EnvoyRecord, ctx: EnvoysContext): void {
+export function recount(room: EnvoysRoom, record: EnvoyRecord): void {
   countAbsent(room, record);
   room.ownFleet.markDirty(record.envoy);
+}
+
+/** Makes changes of rows, and tells the other rooms once if the counters have changed. */
+export function changeRows(room: EnvoysRoom, ctx: EnvoysContext, change: () => void): void {
+  const before = room.served.counters();
+  change();
+  if (room.served.counters() === before) return;
   countEnvoys(room, ctx.world);
   ctx.emit({ type: "seats" });
   ctx.emit({ type: "moved" });
@@ -184,7 +193,7 @@ export function askTargets(room: EnvoysRoom, ctx: EnvoysContext): void {
   const targets = ledger.targets();
   handed.askAt = targets.length === 0 ? null : after(now, handed.pause);
   handed.pause = micros(Math.min(2 * handed.pause, config.tier1Us));
-  markUnheard(room, ctx);
+  changeRows(room, ctx, () => markUnheard(room, now));
   const untold = new Map<BoltId, HandedOverEnvoy[]>();
   for (const envoy of handed.untold) {
     const to = handed.machines.get(envoy)?.to;
@@ -193,23 +202,23 @@ export function askTargets(room: EnvoysRoom, ctx: EnvoysContext): void {
   const others = roster.view().members.flatMap(({ id }) => (links.has(id) ? [id] : []));
   for (const target of targets) {
     const bolt = links.has(target) ? target : ctx.random.pick(others);
-    if (bolt === undefined || handed.asked.has(target)) continue;
+    if (bolt === undefined || room.arrivalChecks.has(target)) continue;
     // The page begins at a random place, or machines that never arrive could fill every page.
     const page = ledger.underwayTo(target, envoysLimits.arrivals, (count) => ctx.random.below(count));
     const envoys = [...(untold.get(target) ?? []), ...page.filter(({ envoy }) => !handed.untold.has(envoy))];
-    handed.asked.add(target);
+    room.arrivalChecks.add(target);
     ask(room, envoys.slice(0, envoysLimits.arrivals), { bolt, target }, ctx);
   }
 }
 
-function markUnheard(room: EnvoysRoom, ctx: EnvoysContext): void {
+function markUnheard(room: EnvoysRoom, now: Micros): void {
   const { unlisted, machines } = room.handed;
   for (const [envoy, row] of unlisted) {
     const record = room.ledger.get(envoy)?.record;
-    const isLate = ctx.world.now - (machines.get(envoy)?.at ?? 0) >= unheardAfter;
+    const isLate = now - (machines.get(envoy)?.at ?? 0) >= unheardAfter;
     if (row.reachability === "offline" || !isLate || record === undefined) continue;
     unlisted.set(envoy, fleetRow({ ...row, reachability: "offline" }));
-    recount(room, record, ctx);
+    recount(room, record);
   }
 }
 
@@ -234,7 +243,8 @@ function ask(
     const { health = noHealth, sinceMs = 0, agent, facts } = handed ?? {};
     bytes += handed === undefined ? envoyBytes.bare : envoyBytes.withState + JSON.stringify([agent, facts]).length;
     if (bytes > questionBytes) break;
-    const last = handed && { health, heard: room.absent.heard.get(envoy), agent, facts, sinceMs };
+    const isPushed = carriesPush(room.ledger.get(envoy)?.record) || undefined;
+    const last = handed && { health, heard: room.absent.heard.get(envoy), agent, facts, sinceMs, isPushed };
     envoys.push({ envoy, to, ...(last && { last }) });
   }
   if (runsEarlierRelease(ctx.world.roster, bolt)) sendNotices(room, bolt, envoys, ctx);
@@ -246,7 +256,7 @@ function ask(
 export function onAsked(room: EnvoysRoom, question: Question, outcome: CallOutcome, ctx: EnvoysContext): void {
   const { handed } = room;
   const { bolt, target } = question;
-  if (question.order === undefined) handed.asked.delete(target);
+  if (question.order === undefined) room.arrivalChecks.delete(target);
   if (!outcome.ok || outcome.reply.type !== "arrived") return;
   const [arrived, listed] = [new Set(outcome.reply.envoys), new Set(outcome.reply.listed)];
   const untoldBefore = handed.untold.size;
@@ -259,9 +269,9 @@ export function onAsked(room: EnvoysRoom, question: Question, outcome: CallOutco
     const isLost = !isListed && bolt === target && last === undefined && !handed.unlisted.has(envoy);
     // A target that has forgotten an ephemeral machine will never say that it has arrived.
     const hasEnded = arrived.has(envoy) || (isLost && room.ephemeral.machines.has(envoy));
-    if (isListed) release(room, envoy, bolt, ctx);
+    if (isListed) release(room, envoy, bolt, ctx.world.now);
     if (hasEnded && !room.writing.has(envoy)) ended.push({ ...record, state: arrivedState(to) });
-    else if (isLost && !hasEnded) takeBack(room, envoy, ctx);
+    else if (isLost && !hasEnded) takeBack(room, envoy);
   }
   if (ctx.world.storeFailed === null) writeRecords(room, ended, ctx);
   const isTelling = handed.untold.size > 0 && handed.untold.size !== untoldBefore;

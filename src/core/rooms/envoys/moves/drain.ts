@@ -27,7 +27,7 @@ import { nameOf, ownName } from "../../../roster/names.ts";
 import type { World } from "../../context.ts";
 import { whyNoWrites } from "../../storage.ts";
 import { offer } from "./hand-over.ts";
-import { isMovable, isOfferedBack } from "./arrivals.ts";
+import { isMovable, offeredBack } from "./arrivals.ts";
 import * as refusals from "../refusals.ts";
 import { envoysLimits, refuseHandOver, type EnvoysRoom, type EnvoysContext } from "../state.ts";
 import { accepts, whyNotAccepted } from "../../accepted-bolts.ts";
@@ -168,11 +168,9 @@ export function awaitedByDrain(room: EnvoysRoom, world: World): number {
 /** Served envoys, and the expected ones that can be moved or whose source may be letting them go. */
 function leftToDrain(room: EnvoysRoom, world: World): number {
   const { ledger, handed } = room;
-  const isLeft = (envoy: EnvoyId): boolean => {
-    const record = ledger.get(envoy)?.record;
-    const mayCome = record !== undefined && world.now < handed.promisesUntil && !isOfferedBack(room, record, world);
-    return mayCome || isMovable(room, record);
-  };
+  const back = offeredBack(room, world);
+  const isLeft = (envoy: EnvoyId): boolean =>
+    isMovable(room, ledger.get(envoy)?.record) || (world.now < handed.promisesUntil && !back.has(envoy));
   return ledger.held() + [...ledger.expectedEnvoys()].filter(isLeft).length;
 }
 
@@ -180,7 +178,7 @@ function leftToDrain(room: EnvoysRoom, world: World): number {
 export function underwayFrom(room: EnvoysRoom, world: World): number {
   const hasArrived = (envoy: EnvoyId): boolean => !room.handed.machines.has(envoy) && !room.ledger.isPromised(envoy);
   const leaving = [...room.handed.leaving.keys()].filter(hasArrived);
-  return room.ledger.underway() + offeredBack(room, world).length + leaving.length;
+  return room.ledger.underway() + offeredBack(room, world).size + leaving.length;
 }
 
 export function underwayReport(room: EnvoysRoom, world: World): Pick<MoveReport, "underway" | "unawaited"> {
@@ -192,13 +190,7 @@ export function underwayReport(room: EnvoysRoom, world: World): Pick<MoveReport,
 
 function* envoysUnderway(room: EnvoysRoom, world: World): Generator<EnvoyId, void, undefined> {
   for (const { envoy } of room.ledger.underwayEnvoys()) yield envoy;
-  for (const { envoy } of offeredBack(room, world)) yield envoy;
-}
-
-function offeredBack(room: EnvoysRoom, world: World): readonly EnvoyRecord[] {
-  return [...room.ledger.expectedEnvoys()]
-    .flatMap((envoy) => room.ledger.get(envoy)?.record ?? [])
-    .filter((record) => isOfferedBack(room, record, world));
+  yield* offeredBack(room, world);
 }
 
 function stateOf(drain: Drain | null, left: number, underway: number): MoveReport["state"] {

@@ -17,7 +17,7 @@ import { ofMs, type Micros } from "../../../kernel/time.ts";
 import { envoySettings, type SavedState, type Write } from "../../../protocol/durable.ts";
 import type { LastState } from "../../../protocol/moving.ts";
 
-export interface Handed extends Omit<LastState, "heard"> {
+export interface Handed extends Omit<LastState, "heard" | "isPushed"> {
   readonly to: Placement;
   /** Null at the source. */
   readonly from: BoltId | null;
@@ -35,8 +35,7 @@ export interface HandedState {
   readonly leaving: Map<EnvoyId, { readonly row: FleetRow; readonly isAnnounced: boolean }>;
   /** When the hand-overs on disk are taken up; null afterwards. */
   resumeAt: Micros | null;
-  /** The targets that have not replied, when they are asked next, and the pause after that. */
-  readonly asked: Set<BoltId>;
+  /** When the targets are asked next, and the pause after that. */
   askAt: Micros | null;
   pause: Micros;
   /** The bolts whose fleets have changed since the last announcement, when the next is due, and the earliest time for it. */
@@ -100,7 +99,6 @@ export function savedHanded(saved: Pick<SavedState, "envoys" | "settings" | "hea
     untold: new Set(),
     leaving: new Map(),
     resumeAt: null,
-    asked: new Set(),
     askAt: null,
     pause: start,
     changed: new Set(),

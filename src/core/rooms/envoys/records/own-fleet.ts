@@ -1,7 +1,7 @@
 /**
- * This bolt's own fleet as other bolts see it: a row for each served envoy. Changes are noted as they come and applied
+ * This bolt's own fleet as other bolts see it: a row for each of its envoys. Changes are noted as they come and applied
  * when the fleet is read, so that many of them make one version. Its agent table changes with it. Also counts the
- * served envoys by status.
+ * envoys by status.
  */
 import {
   entryKeyOf,
@@ -40,9 +40,9 @@ export interface HeardAgent extends Omit<AgentState, "facts"> {
 export interface OwnFleetSource {
   readonly incarnation: number;
   readonly now: Micros;
-  /** The current row of an envoy; null when it is not served. */
+  /** The current row of an envoy; null when it has none. */
   readonly rowOf: (envoy: EnvoyId) => FleetRow | null;
-  /** Undefined when the envoy is not served. */
+  /** Undefined when the envoy has no row. */
   readonly agentOf: (envoy: EnvoyId) => HeardAgent | undefined;
 }
 
@@ -154,7 +154,7 @@ export function headOf({ version, tree }: FleetHistory): FleetHead {
   return { version: version.version, root: tree.root() };
 }
 
-/** Numbers of served envoys by status, kept up with each change and never counted again from scratch. */
+/** Numbers of envoys by status, kept up with each change and never counted again from scratch. */
 export class StatusCounts {
   readonly #counts: Sums = { ...noEnvoys };
   #snapshot: Counters | null = null;

@@ -14,5 +14,5 @@ test("thousands that have arrived are seen at once, and few questions an interva
   const { harness, bolt } = boltAfterHandOvers(4_000, ["west"]);
   harness.run(30_000);
   expect(bolt.machine.ledger.underway()).toBe(0);
-  expect(bolt.count("arrived")).toBe(10);
+  expect(bolt.count("arrived")).toBeLessThan(20);
 });

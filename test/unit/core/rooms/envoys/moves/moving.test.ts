@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import type { Verdict } from "../../../../../../sim/play/play.ts";
 import { runChecks } from "../../../../../../src/adapters/checks/checks.ts";
+import { boltState } from "../../../../../../src/adapters/status/bolt-state.ts";
 import { required } from "../../../../../../src/core/kernel/assert.ts";
 import type { AdminAnswer } from "../../../../../../src/core/protocol/admin.ts";
 import { allEnvoys } from "../../../../../../src/core/protocol/envoys.ts";
@@ -11,6 +12,7 @@ import { advance, askSim, fanOut, listOf, local, ownersOf } from "../../../../..
 const hostname = "web1.b1.example.com";
 const off = `  - {at: 100s, fault: agent-crash, envoys: ${hostname}}`;
 const all = ["b1", "b2", "b3"];
+const startOfDrain = { type: "start", to: null, perS: 50, dryRun: false } as const;
 
 function site(...steps: string[]): Verdict {
   const lines = [
@@ -172,4 +174,74 @@ test("a drain hands a moving envoy on, and a third bolt sends its agent to a tar
   verdict.run.envoys.get(hostname)?.start();
   advance(verdict, 120);
   expect(ownersOf(verdict)[0]).toBe("new");
+});
+
+test("QU-13 no list lacks or doubles a machine at any moment of a drain", () => {
+  const verdict = site(off);
+  askSim(verdict, "b1", { type: "drain", bolt: "b1", to: "b2", request: startOfDrain });
+  for (let look = 0; look < 40; look++) {
+    advance(verdict, 0.1);
+    for (const readPreference of [local, fanOut])
+      for (const on of all) expect(listOf(verdict, on, { readPreference }).envoys).toHaveLength(2);
+    expect(totals(verdict)).toEqual([2, 2, 2]);
+  }
+  expectListed(verdict, all, "b1 to b2");
+});
+
+test("every status calls a bolt drained exactly when its drain does", () => {
+  const verdict = site(off);
+  const words = (): unknown[] => {
+    const answer = askSim(verdict, "b1", { type: "drain", bolt: "b1", to: null, request: { type: "status" } });
+    const seen = all.map((on) => boltState(required(verdict.run.bolt(on).status()?.bolts[0], "no bolt")).words.at(-1));
+    return [answer.type === "drain" && answer.report.state, ...seen];
+  };
+  askSim(verdict, "b1", { type: "drain", bolt: "b1", to: "b2", request: startOfDrain });
+  advance(verdict, 600);
+  expect(new Set(words())).toEqual(new Set(["draining"]));
+  verdict.run.envoys.get(hostname)?.start();
+  advance(verdict, 15);
+  expect(new Set(words())).toEqual(new Set(["drained"]));
+});
+
+test("the bolts agree on a drained bolt that was switched off before its machines arrived", () => {
+  const verdict = site(
+    `  - {at: 100s, fault: agent-crash, envoys: ${hostname}, until: 200s}`,
+    "  - {at: 110s, do: drain, on: b1, bolt: b1, to: b2}",
+    "  - {at: 150s, fault: stop, bolt: b1}",
+    "  - {at: 400s, fault: restart, bolt: b3}",
+  );
+  expect(["b2", "b3"].map((on) => verdict.run.bolt(on).status()?.bolts[0]?.awaited)).toEqual([0, 0]);
+});
+
+test("CV-13 a push waits for a machine on its way, also over a restart of its new bolt", () => {
+  const verdict = site("  - {at: 30s, do: publish, on: b1, says: one}", off);
+  reassign(verdict, "b1", "b2");
+  const pushed = askSim(
+    verdict,
+    "b3",
+    { type: "push", bolt: null, choice: { type: "names", names: [hostname] }, dryRun: false },
+    20,
+  );
+  expect(pushed).toMatchObject({ report: { counts: { unreachable: 1 }, unknown: [] } });
+  verdict.run.bolt("b2").crash(false);
+  verdict.run.bolt("b2").start();
+  advance(verdict, 10);
+  const envoy = required(verdict.run.envoys.get(hostname), "no machine");
+  expect(verdict.run.bolt("b2").bolt()?.served.isPushed(envoy.id)).toBe(true);
+  // Its agent will never ask b2.
+  reassign(verdict, "b2", "b1");
+  expect(verdict.run.bolt("b1").bolt()?.served.isPushed(envoy.id)).toBe(true);
+});
+
+test("QU-13 a target that is restored to before the hand-over gets the last state again", () => {
+  const verdict = site(
+    "  - {at: 30s, do: publish, on: b1, says: one}",
+    "  - {at: 40s, do: push, on: b1}",
+    off,
+    "  - {at: 105s, fault: keep-image, bolt: b2, as: before}",
+    `  - {at: 110s, do: reassign, on: b1, envoy: ${hostname}, from: b1, to: b2}`,
+    "  - {at: 200s, fault: old-image, bolt: b2, image: before}",
+  );
+  expectListed(verdict, all, "b1 to b2");
+  for (const on of all) expect(listOf(verdict, on).envoys[0]).toMatchObject({ status: "converged", facts: {} });
 });

@@ -33,8 +33,6 @@ test("EP-103 the target forgets a machine that has signed off at the source, whi
   expect(reassign.answer).toMatchObject({ type: "reassigned" });
   expect([first, second].map(({ disk }) => disk.saved().envoys.length)).toEqual([0, 0]);
 
-  // Open moves are sent again every five minutes.
-  harness.run(340_000);
   for (const bolt of [first, second]) expect(bolt.status().moving).toBeUndefined();
   expect(first.askAsAgent(envoy, checkIn).type).toBe("same");
 });

@@ -1,7 +1,7 @@
-name: a machine that is restored on its way is counted by its first bolt
+name: a machine is restored on its way
 about: >-
   An adopter that is being drained hands on a machine, which is then restored to before its adoption and goes back to b3.
-  Lists show it as moving, which is a known limitation, while b3 rightly counts it.
+  That bolt learns of the hand-over from the target, and sends the machine there.
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 8s}
 settle: 2m42s
 steps:
@@ -18,7 +18,7 @@ steps:
   - {at: 2m45s, fault: agent-old-image, envoys: "*", copy: early}
   - {at: 3m54s, do: repair, activate: false}
 expect:
-  - {at: 5m, expect: {on: b3, counts: {envoys: 1}}}
+  - {at: 5m, expect: {envoy: web1.b3.example.com, served_by: b2}}
 exercise:
   - repair
   - list

@@ -1,9 +1,7 @@
 name: a clone begins a drain and is shut down
-about: >-
-  The bolts that heard of its hand-overs count two machines as moving, which the original serves. The target
-  passes the word on when a stream opens, here after the restart of b2.
+about: The clone has handed over two machines, which the original serves. No bolt goes on counting them as moving.
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
-settle: 15m
+settle: 2m
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}
@@ -16,6 +14,5 @@ steps:
   - {at: 2m6s, fault: restart, bolt: b2}
   - {at: 2m39s, do: repair, activate: false}
 expect:
-  - {at: 6m, expect: {on: b1, check: fleet, is: warning}}
-  - {at: 17m, expect: {on: b1, check: fleet, is: ok}}
-  - {at: 17m, expect: {on: b4, check: fleet, is: ok}}
+  - {at: 4m, expect: {on: b1, check: fleet, is: ok}}
+  - {at: 4m, expect: {on: b4, check: fleet, is: ok}}
