@@ -33,7 +33,7 @@ async function pagesOf(name: string) {
   const [head = [], ...rows] = lines.map((line) => line.replaceAll('"', "").split(","));
   const column = (title: string) => rows.map((row) => row[head.indexOf(title)]);
   await page.goto(`${server(name).url}/spanner`);
-  const west = await page.locator("tbody tr", { has: page.getByRole("link", { name: "west", exact: true }) }).first();
+  const west = page.locator("tbody tr", { has: page.getByRole("link", { name: "west", exact: true }) }).first();
   const word = /drain(?:ing|ed)/u.exec((await west.textContent()) ?? "")?.[0];
   await page.close();
   return { hostnames: column("hostname"), states: column("status"), bolts: column("bolt"), word };
@@ -44,8 +44,9 @@ test("QU-13 three bolts show the same of 120 machines that are drained while the
   const filled = { dataDir: server("west").dataDir, genesis: status.genesis, bolt: status.self, name: "west" };
   await restart(() => fillStore(filled as Filled, 120, Date.now(), () => true));
   const order = async (line: string) => (await cli(server("east"), [...line.split(" "), "-o", "json"])).out;
-  const progress = async () => JSON.parse(await order("spanner bolt drain-status west"));
-  await expect.poll(async () => (await progress())?.left, patience).toBe(120);
+  const progress = async () =>
+    JSON.parse(await order("spanner bolt drain-status west")) as { state: string; left: number; underway: number };
+  await expect.poll(async () => (await progress()).left, patience).toBe(120);
   const { hostnames, states } = await pagesOf("west");
   expect([hostnames.length, new Set(states).size]).toEqual([120, 4]);
 
@@ -60,7 +61,7 @@ test("QU-13 three bolts show the same of 120 machines that are drained while the
   await expect.poll(async () => (await progress()).underway, patience).toBeGreaterThan(0);
   await order("spanner bolt drain-pause west --yes");
   await restart();
-  await expect.poll(async () => (await progress())?.state, patience).toBe("paused");
+  await expect.poll(async () => (await progress()).state, patience).toBe("paused");
   const { left } = await progress();
   expect(left).toBeGreaterThan(0);
   await expectAllShow(left);

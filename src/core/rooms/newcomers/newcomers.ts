@@ -38,7 +38,7 @@ interface OwnSeats {
   /** The number of envoys that hold a seat here and are not in this bolt's fleet. */
   expected(): number;
   /** The machines for which the drain of this bolt still waits; undefined without a drain. */
-  awaited(world: World): number | undefined;
+  awaited(): number | undefined;
   signedOff(): number;
 }
 
@@ -150,7 +150,7 @@ export class Newcomers implements Room<NoContinuations, NewcomersState> {
   #awaitedBy({ id, counters }: BoltReport, world: World): number {
     const reported = world.links.has(id) ? this.#state.reports.get(id)?.awaited : undefined;
     const isAwaited = ({ row, move }: MovingRow): boolean => move.from === id && !isEphemeral(row);
-    const told = id === world.self ? this.#envoys.awaited(world) : reported;
+    const told = id === world.self ? this.#envoys.awaited() : reported;
     return told ?? counters.envoys + world.machines.moving().filter(isAwaited).length;
   }
 
@@ -216,7 +216,7 @@ export class Newcomers implements Room<NoContinuations, NewcomersState> {
       refused: refusals.shownOf(state.refused),
       failed: this.#failed.groups(),
       signedOff: this.#envoys.signedOff(),
-      awaited: this.#envoys.awaited(world),
+      awaited: this.#envoys.awaited(),
     };
     const { report: before, at } = state.told ?? { report: noNewcomers, at: world.now };
     const isRepeated = seats + report.refused.length + report.failed.length > 0 && world.now - at >= repeatAfter;

@@ -1,5 +1,4 @@
 /** `spanner status`: the view of this bolt, of all bolts (--all-views), and a comparison of rosters (--verify). */
-import { totalOf, type Counters } from "../../../adapters/status/bolt-state.ts";
 import type { Command } from "commander";
 import { ageText, shortId } from "../../../adapters/wording/amount-text.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
@@ -8,7 +7,7 @@ import type { SightingJson, SightJson, StatusJson } from "../../../adapters/stat
 import { Refused } from "../../../adapters/os/refused.ts";
 import { attachList, unanswered, withExample } from "../actions.ts";
 import { badUsage, type Answer, type Session } from "../session.ts";
-import { boltState } from "../../../adapters/status/bolt-state.ts";
+import { boltState, totalOf, type Counters } from "../../../adapters/status/bolt-state.ts";
 import { statusListing } from "../../../adapters/terminal/status-listing.ts";
 import type { CliHost } from "../host.ts";
 

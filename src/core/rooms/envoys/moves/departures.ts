@@ -6,25 +6,24 @@
  *   unlisted --the target lists it--> leaving --announced to all bolts--> a second later: in the target's fleet alone
  *       ^-----------------------------the target has lost it with its disk---------------------------------'
  */
-import { entryOf } from "../../../fleet-model/agent-table.ts";
 import { fleetRow, rowWithHealth } from "../../../fleet-model/fleet-row.ts";
 import { compareHeights } from "../../../fleet-model/placement.ts";
-import { isUnderway, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
+import { placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import { noHealth } from "../../../fleet-model/run.ts";
 import { append } from "../../../kernel/collections.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import { after, micros, ofMs, type Micros } from "../../../kernel/time.ts";
-import type { Write } from "../../../protocol/durable.ts";
 import type { HandedOverEnvoy } from "../../../protocol/moving.ts";
 import { runsEarlierRelease } from "../../../roster/releases.ts";
-import type { CallOutcome, World } from "../../context.ts";
+import type { CallOutcome } from "../../context.ts";
 import { carriesPush } from "../push/push.ts";
 import { countAbsent } from "../records/absent.ts";
 import { arrivedState } from "../records/placement-transitions.ts";
 import { writeRecords } from "../records/record-writer.ts";
 import { countEnvoys } from "../runs/hours.ts";
 import { envoysLimits, type EnvoysContext, type EnvoysContinuation, type EnvoysRoom } from "../state.ts";
-import { handedWrite, isOfRecord, type Handed } from "./handed.ts";
+import { isOfRecord } from "./handed.ts";
+import { departureBy } from "./last-state.ts";
 import { sendNotices } from "./old-notices.ts";
 
 type Question = Extract<EnvoysContinuation, { type: "arrivals" }>;
@@ -40,34 +39,6 @@ const orderTimeout = ofMs(3_000);
 /** The bytes of a question, and more than one envoy takes in it without its texts. */
 const questionBytes = 56_000;
 const envoyBytes = { bare: 100, withState: 220 };
-
-/** What this bolt knows of the machine if the record hands it over; otherwise null. */
-function departureBy(room: EnvoysRoom, record: EnvoyRecord, { now, wallMs }: World): Handed | null {
-  const { envoy } = record;
-  const before = room.ledger.get(envoy)?.record.state;
-  if (!isUnderway(record.state) || before === undefined || isUnderway(before)) return null;
-  const served = room.served.get(envoy);
-  const earlier = room.handed.machines.get(envoy);
-  const entry = entryOf(room.ownFleet.agents(), envoy);
-  const facts = served?.facts === undefined ? (earlier ?? entry)?.facts : served.facts;
-  return {
-    to: placementOf(record),
-    from: null,
-    sinceMs: Math.round(wallMs),
-    health: (served ?? earlier)?.health ?? noHealth,
-    agent: served?.software ?? (earlier ?? entry)?.agent,
-    facts: facts ?? undefined,
-    at: now,
-  };
-}
-
-/** What to store together with this record. */
-export function handedWrites(room: EnvoysRoom, record: EnvoyRecord, world: World): Write[] {
-  const departure = departureBy(room, record, world);
-  const earlier = room.handed.machines.get(record.envoy);
-  const isOver = earlier !== undefined && !isOfRecord(earlier, record);
-  return departure !== null || isOver ? [handedWrite(record.envoy, departure)] : [];
-}
 
 /** Follows a record that has been stored. Called before it enters the ledger. */
 export function followHanded(room: EnvoysRoom, record: EnvoyRecord, ctx: EnvoysContext): void {
@@ -258,7 +229,8 @@ export function onAsked(room: EnvoysRoom, question: Question, outcome: CallOutco
   const { bolt, target } = question;
   if (question.order === undefined) room.arrivalChecks.delete(target);
   if (!outcome.ok || outcome.reply.type !== "arrived") return;
-  const [arrived, listed] = [new Set(outcome.reply.envoys), new Set(outcome.reply.listed)];
+  const arrived = new Set(outcome.reply.envoys);
+  const listed = new Set(outcome.reply.listed);
   const untoldBefore = handed.untold.size;
   const ended: EnvoyRecord[] = [];
   for (const { envoy, to, last } of question.envoys) {

@@ -11,8 +11,16 @@ import { isSamePlacement, type Placement } from "../../../fleet-model/placement.
 import { isUnderway, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import { noHealth } from "../../../fleet-model/run.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
-import { idForm, isCount, isText, nullableForm, optionalForm } from "../../../kernel/json-form.ts";
-import { parseAs, recordForm, textForm } from "../../../kernel/json-form.ts";
+import {
+  idForm,
+  isCount,
+  isText,
+  nullableForm,
+  optionalForm,
+  parseAs,
+  recordForm,
+  textForm,
+} from "../../../kernel/json-form.ts";
 import { ofMs, type Micros } from "../../../kernel/time.ts";
 import { envoySettings, type SavedState, type Write } from "../../../protocol/durable.ts";
 import type { LastState } from "../../../protocol/moving.ts";

@@ -13,7 +13,7 @@ import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import type { CallId, World } from "../../context.ts";
 import type { LedgerEntry } from "./ledger.ts";
 import { envoysLimits, type EnvoysRoom, type EnvoysContext, type PendingAnswer } from "../state.ts";
-import { handedWrites } from "../moves/departures.ts";
+import { handedWrites } from "../moves/last-state.ts";
 import { lastHeardWrites } from "./absent.ts";
 
 /**
