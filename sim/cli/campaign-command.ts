@@ -16,6 +16,7 @@ import { reportShards, withReportOptions, type ReportOptions } from "./merge-com
 import { interval, type Interval } from "./option-values.ts";
 import { canWrite } from "../host/out-file.ts";
 import { playSeeds, type Seed } from "./play-seeds.ts";
+import { saveUnfinished } from "./junit-file.ts";
 import { runShard, withShardOptions, type ShardOptions } from "./shard-runner.ts";
 import { withModeOptions } from "./mode-options.ts";
 
@@ -49,6 +50,8 @@ async function campaign(options: CampaignOptions): Promise<void> {
   const { seeds, about, aimEvery, bytes } = options;
   const [number, shards] = options.shard;
   const asked = newShard({ seeds: [...seeds], topics: about, shards, aim_every: aimEvery, bytes }, number);
+  // The report of an earlier job must not outlive a campaign that is killed.
+  if (options.junit !== undefined) saveUnfinished(options.junit);
   await runShard(asked, options.out, {
     play: (shard, stop) => {
       const { first, end } = seedsOf(shard);

@@ -171,14 +171,17 @@ function pairLines({ feature_pairs, seeds }: Summary): string[] {
 }
 
 /** The report has a failed case for each cause, and a case that says whether all seeds were played. */
-export function campaignJunit(summary: Summary): string {
+export function campaignJunit(summary: Summary, replay: Replay): string {
   const { causes, unfinished } = summary;
-  const failures = unfinished.length === 0 ? [] : [{ message: "unfinished", text: summaryText(summary) }];
+  const missing = unfinished.length === 0 ? null : { message: "unfinished", text: summaryText(summary) };
   const cases = [
-    { name: "all seeds are played", failures },
-    ...causes.map(({ file, message, scenario }) => ({ name: file, failures: [{ message, text: scenario }] })),
-  ];
-  return junitText({ name: "vigosim campaign", cases: cases.map((one) => ({ classname: "campaign", ...one })) });
+    { name: "all seeds are played", failure: missing },
+    ...causes.map((cause) => ({
+      name: cause.file,
+      failure: { message: cause.message, text: `${causeText(cause, replay)}\n${cause.scenario}` },
+    })),
+  ].map((one) => ({ classname: "campaign", ...one }));
+  return junitText({ name: "vigosim", suites: [{ name: "vigosim campaign", cases }] });
 }
 
 function listed(title: string, names: readonly string[]): string[] {

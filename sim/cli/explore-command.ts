@@ -10,7 +10,7 @@ import { amount } from "./campaign-text.ts";
 import { exploreAll, foundText, isComplete, levelText, type Found, type Level } from "./explore-all.ts";
 import { depth, format, minutes, workers, type OutputFormat } from "./option-values.ts";
 import { progressEveryMs } from "./progress.ts";
-import { dieOfSignal, watchSignals } from "./signals.ts";
+import { watchSignals } from "./signals.ts";
 
 interface ExploreOptions {
   readonly depth: number;
@@ -107,7 +107,6 @@ async function explore(options: ExploreOptions): Promise<void> {
   print(summaryText(summary));
   if (output !== "text") process.stdout.write(output === "json" ? jsonText(summary) : jsonLine(summary));
   if (!summary.ok) process.exitCode = counterexamples.length > 0 ? 1 : 3;
-  dieOfSignal(stop);
 }
 
 function summaryOf(asked: ExploreOptions, levels: Level[], counterexamples: Found[], wallMs: number): ExploreSummary {

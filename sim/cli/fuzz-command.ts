@@ -32,7 +32,7 @@ import { canPlayTopics } from "./earlier-release.ts";
 import { format, interval, minutes, whole, workers, type Interval } from "./option-values.ts";
 import { freshSeed, playSeeds, type Seed } from "./play-seeds.ts";
 import { canWriteAll, RunOutput, type OutputOptions } from "./run-output.ts";
-import { dieOfSignal, watchSignals } from "./signals.ts";
+import { watchSignals } from "./signals.ts";
 import { withModeOptions } from "./mode-options.ts";
 
 interface FuzzOptions extends OutputOptions {
@@ -194,7 +194,7 @@ async function fuzz(files: readonly WrittenFile[], options: FuzzOptions): Promis
       // Orders are refused all the time, so only a failed run, or the only run of a file, shows its refusals and faults.
       const isAlone = files.length === 1 && from === to;
       const shown = isAlone ? report : { ...report, refusals: [], refusals_total: 0 };
-      output.add({ report, timeline: null }, isTimed ? "" : linesOf(shown, "", isAlone));
+      output.add({ report, timeline: null }, linesOf(shown, "", isAlone), !isTimed);
     } else {
       const run = { ...(first === failure ? (shrunk ?? report) : report), file: join(out, first.file) };
       const isShown = first === failure && options.report !== undefined && output.hasRoomForTimeline();
@@ -205,7 +205,8 @@ async function fuzz(files: readonly WrittenFile[], options: FuzzOptions): Promis
         : "";
       output.add(
         { report: run, timeline },
-        isTimed && first !== failure ? "" : failureText(run, first, options) + advice,
+        failureText(run, first, options) + advice,
+!isTimed || first === failure,
       );
     }
   }
@@ -234,7 +235,6 @@ async function fuzz(files: readonly WrittenFile[], options: FuzzOptions): Promis
     else printSummary(summary, options);
   }
   output.finish({ summary });
-  dieOfSignal(stop);
 }
 
 /** Plays the saved file of a failure again, for a report. A history of the roster and a run without a verdict have no story. */
@@ -280,7 +280,8 @@ function replayHistory(file: string, options: FuzzOptions): void {
   }
   const breach = judgeHistory(read.value.history);
   const head = `${sanitizeForTerminal(file)}  (${countText(read.value.history.length, "step")})`;
-  const text = breach === null ? `pass  ${head}` : `FAIL  ${head}\n      ${breach.oracle}: ${breach.text}`;
+  const again = `again: vigosim fuzz --history ${sanitizeForTerminal(quoted(file))}`;
+  const text = breach === null ? `pass  ${head}` : `FAIL  ${head}\n      ${breach.oracle}: ${breach.text}\n      ${again}`;
   const output = new RunOutput(options);
   output.add({ report: { ...historyReport(read.value.seed, breach), file }, timeline: null }, text);
   output.finish();

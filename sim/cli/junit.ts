@@ -1,20 +1,21 @@
 /** Writes JUnit reports, the XML form of test results that CI systems read. */
-import { warningLines, type RunReport } from "../report/verdict-text.ts";
+import { linesOf, repeatCommand, warningLines, type RunReport } from "../report/verdict-text.ts";
 import { violationText } from "../invariants/violation.ts";
 import { caveatLines, limitationText } from "../report/caveats.ts";
 
+/** GitLab shows only the text, so that has to say everything. */
 export interface JunitFailure {
   readonly type?: string;
   readonly message: string;
-  readonly text?: string;
+  readonly text: string;
 }
 
 export interface JunitCase {
   readonly classname: string;
   readonly name: string;
   readonly seconds?: number;
-  /** A case without failures has passed. */
-  readonly failures: readonly JunitFailure[];
+  /** Null for a case that has passed. Jenkins would not read a second one. */
+  readonly failure: JunitFailure | null;
   readonly properties?: readonly (readonly [name: string, value: string])[];
   /** Lines that CI systems show with the case, whether it has passed or not. */
   readonly output?: readonly string[];
@@ -32,47 +33,47 @@ export interface JunitSuites extends Omit<JunitSuite, "cases"> {
 
 type Attributes = Readonly<Record<string, string | number | undefined>>;
 
-/** The whole file, whose root is one suite or a group of them. */
-export function junitText(root: JunitSuite | JunitSuites): string {
-  const lines = "cases" in root ? suiteLines(root) : groupLines(root);
+export function junitText({ suites, ...group }: JunitSuites): string {
+  const cases = suites.flatMap((suite) => suite.cases);
+  const lines = element("testsuites", totalsOf({ ...group, cases }), suites.flatMap(suiteLines));
   return `<?xml version="1.0" encoding="UTF-8"?>\n${lines.join("\n")}\n`;
 }
 
-/** The report of played scenarios: a suite for each scenario, and a case for each seed. */
 export function junitOfRuns(runs: readonly RunReport[]): string {
+  return junitText(suitesOfRuns(runs));
+}
+
+/** A suite for each scenario, and a case for each seed. `textOf` tells a failure, with the command that replays it. */
+export function suitesOfRuns(runs: readonly RunReport[], textOf = plainText): JunitSuites {
   const casesByScenario = new Map<string, JunitCase[]>();
   for (const run of runs) {
     const { scenario, file, seed, on, wall_ms, violations } = run;
-    const failures = violations.map((one) => ({
-      type: one.oracle,
-      message: violationText(one),
-      ...(one.expected !== undefined && { text: `expected: ${one.expected}` }),
-    }));
+    const [first] = violations;
+    const failure = first === undefined ? null : { type: first.oracle, message: violationText(first), text: textOf(run) };
     const name = `seed ${seed}${on === undefined ? "" : ` on ${on}`}`;
     const properties = (run.limitations ?? []).map((one) => ["known-limitation", limitationText(one)] as const);
     const output = [...caveatLines(run), ...warningLines(run)];
     const cases = casesByScenario.get(scenario) ?? [];
-    cases.push({ classname: file, name, seconds: wall_ms / 1_000, failures, properties, output });
+    cases.push({ classname: file, name, seconds: wall_ms / 1_000, failure, properties, output });
     casesByScenario.set(scenario, cases);
   }
   const suites = Array.from(casesByScenario, ([name, cases]) => ({ name, seconds: secondsOf(cases), cases }));
-  return junitText({ name: "vigosim", suites });
+  return { name: "vigosim", suites };
+}
+
+function plainText(run: RunReport): string {
+  return linesOf(run, repeatCommand(run, { bytes: false, realCrypto: false }));
 }
 
 export function secondsOf(timed: readonly { readonly seconds?: number }[]): number {
   return timed.reduce((sum, { seconds = 0 }) => sum + seconds, 0);
 }
 
-function groupLines({ suites, ...group }: JunitSuites): string[] {
-  const cases = suites.flatMap((suite) => suite.cases);
-  return element("testsuites", totalsOf({ ...group, cases }), suites.flatMap(suiteLines));
-}
-
 function suiteLines(suite: JunitSuite): string[] {
-  const cases = suite.cases.flatMap(({ classname, name, seconds, failures, properties = [], output = [] }) =>
+  const cases = suite.cases.flatMap(({ classname, name, seconds, failure, properties = [], output = [] }) =>
     element("testcase", { classname, name, time: seconds?.toFixed(3) }, [
       ...(properties.length === 0 ? [] : element("properties", {}, properties.map(propertyLine))),
-      ...failures.map(failureLine),
+      ...(failure === null ? [] : [failureLine(failure)]),
       ...(output.length === 0 ? [] : [`<system-out>${escaped(output.join("\n"))}</system-out>`]),
     ]),
   );
@@ -80,7 +81,7 @@ function suiteLines(suite: JunitSuite): string[] {
 }
 
 function totalsOf({ name, seconds, cases }: JunitSuite): Attributes {
-  const failures = cases.filter((one) => one.failures.length > 0).length;
+  const failures = cases.filter((one) => one.failure !== null).length;
   return { name, tests: cases.length, failures, errors: 0, time: seconds?.toFixed(3) };
 }
 
@@ -89,8 +90,7 @@ function propertyLine([name, value]: readonly [string, string]): string {
 }
 
 function failureLine({ type, message, text }: JunitFailure): string {
-  const start = `<failure${attributesText({ type, message })}`;
-  return text === undefined ? `${start}/>` : `${start}>${escaped(text)}</failure>`;
+  return `<failure${attributesText({ type, message })}>${escaped(text)}</failure>`;
 }
 
 function element(tag: string, attributes: Attributes, children: readonly string[]): string[] {

@@ -110,8 +110,8 @@ export function reportShards(shards: readonly LocatedShard[], options: ReportOpt
   const { out, junit, output } = options;
   const summary = summaryOf(shards);
   const { causes, unfinished } = summary;
+  const bytes = shards.some(({ plan }) => plan.bytes);
   if (output === "text") {
-    const bytes = shards.some(({ plan }) => plan.bytes);
     if (options.coverage) process.stdout.write(coverageText(summary));
     if (options.assertions) process.stdout.write(assertionsText(summary));
     for (const cause of causes) process.stdout.write(causeText(cause, { out, bytes }));
@@ -119,7 +119,7 @@ export function reportShards(shards: readonly LocatedShard[], options: ReportOpt
   } else process.stdout.write(output === "json" ? jsonText(summary) : jsonLine(summary));
   const why = [
     ...causes.map(({ file, scenario }) => writePieces(join(out, file), [scenario])),
-    junit === undefined ? null : writePieces(junit, [campaignJunit(summary)]),
+    junit === undefined ? null : writePieces(junit, [campaignJunit(summary, { out, bytes })]),
   ].find((one) => one !== null);
   if (unfinished.length > 0) process.exitCode = 3;
   if (causes.length > 0) process.exitCode = 1;

@@ -20,6 +20,7 @@ import { withProgress } from "./progress.ts";
 import { RunOutput, canWriteAll, reportUnwritten } from "./run-output.ts";
 import { linesOf, repeatCommand } from "../report/verdict-text.ts";
 import { withModeOptions } from "./mode-options.ts";
+import { watchSignals } from "./signals.ts";
 import { openFiles } from "./scenario-files.ts";
 
 interface RunOptions {
@@ -78,10 +79,13 @@ async function run(paths: readonly string[], options: RunOptions): Promise<void>
   if (!canWriteAll([options.junit, options.trace, options.report])) return;
   const output = new RunOutput(options);
   const count = files.length * seedsOf(0, options).count;
+  // A handler would make Ctrl-C wait for the end of a single run, and have nothing to report.
+  const stop = count > 1 ? watchSignals() : null;
   const toPlay = orders(files, options, () => output.hasRoomForTimeline());
   for await (const played of withProgress(playAll(files, toPlay, options, options.jobs), count)) {
     output.add(played, linesOf(played.report, repeatCommand(played.report, options), count === 1, options.report));
     reportUnwritten(played.traceFailure);
+    if (stop?.aborted === true) break;
   }
   output.finish();
 }

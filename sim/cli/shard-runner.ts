@@ -13,8 +13,9 @@ import { refuse } from "../host/failures.ts";
 import { unwrittenText } from "../host/out-file.ts";
 import { sweepCommandOf } from "../sweep/shard.ts";
 import { minutes, workers } from "./option-values.ts";
+import { nextSaveMs } from "./save-times.ts";
 import { readShard, shardPath, shardPaths, writeShard, type AnyShard } from "./shard-files.ts";
-import { dieOfSignal, watchSignals } from "./signals.ts";
+import { watchSignals } from "./signals.ts";
 
 export interface ShardOptions {
   readonly shard: readonly [number, number];
@@ -28,10 +29,6 @@ interface ShardWork<Shard, Result> {
   readonly record: (shard: Shard, result: Result) => void;
   readonly report: (shard: Shard) => void;
 }
-
-const saveEveryMs = 2_000;
-/** A large shard is saved less often, so that saving takes at most this share of the time. */
-const savingShare = 0.02;
 
 /** Adds the options of `ShardOptions`. */
 export function withShardOptions(command: Command): Command {
@@ -58,7 +55,6 @@ export async function runShard<Shard extends AnyShard, Result>(
     process.stderr.write(failure);
     process.exitCode = 2;
   }
-  dieOfSignal(stop);
 }
 
 /** Returns the message of a failed save, or null. */
@@ -69,7 +65,7 @@ async function playShard<Shard extends AnyShard, Result>(
   stop: AbortSignal,
 ): Promise<string | null> {
   let countedMs = performance.now();
-  let saveAtMs = countedMs + saveEveryMs;
+  let saveAtMs = nextSaveMs(countedMs);
   for await (const result of play(shard, stop)) {
     const nowMs = performance.now();
     shard.wall_ms += nowMs - countedMs;
@@ -77,7 +73,7 @@ async function playShard<Shard extends AnyShard, Result>(
     record(shard, result);
     if (nowMs < saveAtMs) continue;
     if (save(shard, out) !== null) break;
-    saveAtMs = nowMs + Math.max(saveEveryMs, (performance.now() - nowMs) / savingShare);
+    saveAtMs = nextSaveMs(nowMs);
   }
   return save(shard, out);
 }

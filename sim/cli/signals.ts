@@ -1,20 +1,37 @@
-/** Lets long commands end in an orderly way on Ctrl-C and SIGTERM. */
+/** Ends every command that plays runs in the same way on Ctrl-C, SIGTERM and SIGHUP: in order, and never with 0. */
+import { constants } from "node:os";
 
-const signals = ["SIGINT", "SIGTERM"] as const;
+const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+type Signal = (typeof signals)[number];
 
-/** The first signal aborts the result, which asks for an orderly end. The next signal kills the process. */
+let received: Signal | null = null;
+
+/**
+ * The first signal aborts the result, which asks for an orderly end: the process dies of that signal once it has nothing
+ * left to do or to write. The next signal ends it at once.
+ */
 export function watchSignals(): AbortSignal {
   const stop = new AbortController();
-  const end = (signal: NodeJS.Signals): void => {
+  const onSignal = (signal: Signal): void => {
+    if (received !== null) process.exit();
+    received = signal;
+    process.once("exit", () => dieOf(signal));
     stop.abort(signal);
-    process.stderr.write("Ending after the runs that are under way; Ctrl-C again ends at once.\n");
-    for (const one of signals) process.off(one, end);
+    // After SIGHUP the terminal is gone, and a failed write would end the process before it has cleaned up.
+    if (signal !== "SIGHUP") process.stderr.write("Stopping in order; Ctrl-C again ends at once.\n");
   };
-  for (const one of signals) process.on(one, end);
+  for (const signal of signals) process.on(signal, onSignal);
   return stop.signal;
 }
 
-/** If a signal has asked for the end, the process dies of it now, as its parent expects. */
-export function dieOfSignal(stop: AbortSignal): void {
-  if (stop.aborted) process.kill(process.pid, stop.reason as NodeJS.Signals);
+/** The signal that has stopped the command, or null. */
+export function stoppedBy(): string | null {
+  return received;
+}
+
+/** A shell ends its loop only if the command died of the signal. Process 1 cannot, and gets the exit code instead. */
+function dieOf(signal: Signal): void {
+  process.exitCode = 128 + constants.signals[signal];
+  process.removeAllListeners(signal);
+  process.kill(process.pid, signal);
 }

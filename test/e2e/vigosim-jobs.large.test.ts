@@ -85,7 +85,7 @@ test.each(["1", "2"])("Ctrl-C ends fuzz in order, with %s at once: what was foun
     .split("\n")
     .map((line) => (JSON.parse(line) as { readonly seed: number }).seed);
   expect(seeds).toEqual(seeds.map((_, at) => at + 1));
-  expect(readFileSync(junit, "utf8").match(/<testcase /gu)).toHaveLength(seeds.length);
+  expect(readFileSync(junit, "utf8").match(/<testcase /gu)).toHaveLength(seeds.length + 1);
 });
 
 test("a number of jobs that is none: exit 2", () => {

@@ -57,7 +57,11 @@ test("SM-6 a violation: exit 1, the reason, a JUnit report; what proves nothing 
   expect(texts.join("\n")).toContain("does not hold at the end");
   const xml = readFileSync(junit, "utf8");
   expect(xml).toContain('<testsuite name="wrong &amp; &lt;odd&gt;" tests="1" failures="1" errors="0"');
-  expect(xml.match(/<failure /gu)).toHaveLength(2);
+  // Jenkins reads only the first failure of a case, and GitLab only its text.
+  const [failure, ...more] = xml.match(/(?<=<failure [^>]*>)[^<]*/gu);
+  expect(more).toEqual([]);
+  expect(failure.match(/does not hold at the end/gu)).toHaveLength(2);
+  expect(failure).toContain(`again: vigosim run ${file} --seed 1`);
 });
 
 test("a bad scenario: exit 2, every problem with its line", async () => {

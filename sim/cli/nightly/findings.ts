@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { countText } from "../../../src/adapters/wording/amount-text.ts";
 import { quoted } from "../../../src/core/kernel/text.ts";
-import { junitText, secondsOf } from "../junit.ts";
+import { secondsOf, type JunitSuites } from "../junit.ts";
 import { writePieces } from "../../host/out-file.ts";
 import type { PlayedSeed } from "../play-seeds.ts";
 import { foundText, levelText, type Found, type Level } from "../explore-all.ts";
@@ -95,12 +95,12 @@ export class Findings {
   }
 
   /** The cases have the same names every night, so that a CI system can follow them. */
-  junit(): string {
+  junit(): JunitSuites {
     const all = [...suites, "histories" as const].map((name) => {
-      const cases = this.#casesOf(name).map((one) => ({ ...one, failures: one.failure === null ? [] : [one.failure] }));
+      const cases = this.#casesOf(name);
       return { name, seconds: secondsOf(cases), cases };
     });
-    return junitText({ name: "fuzz", seconds: secondsOf(all), suites: all });
+    return { name: "fuzz", seconds: secondsOf(all), suites: all };
   }
 
   /** Finds or makes the case, and adds to its counts. */

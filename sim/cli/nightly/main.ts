@@ -7,12 +7,12 @@
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { parseArgs } from "node:util";
+import { endProcess } from "../../../src/adapters/terminal/end-process.ts";
 import { membershipOrders } from "../../fuzz/explore/orders.ts";
 import { topics as usualTopics, type Topic } from "../../fuzz/topics.ts";
 import { whyUnavailable } from "../../releases/bundle.ts";
@@ -21,6 +21,9 @@ import { tuneEngine } from "../engine-flags.ts";
 import { topFolder } from "../../host/files.ts";
 import { whyNoFolder, whyUnwritable } from "../../host/out-file.ts";
 import { freshSeed, playSeeds, type Seed } from "../play-seeds.ts";
+import { JunitFile } from "../junit-file.ts";
+import { reportUnwritten } from "../run-output.ts";
+import { watchSignals } from "../signals.ts";
 import { shippedInTurn } from "./shipped.ts";
 import { Findings, type PropertyResult } from "./findings.ts";
 
@@ -88,8 +91,11 @@ async function fuzz(asked: Order): Promise<void> {
   const beganMs = Date.now();
   const stop = new AbortController();
   setTimeout(() => stop.abort(), asked.minutes * 60_000).unref();
-  for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => stop.abort(signal));
+  const signal = watchSignals();
+  signal.addEventListener("abort", () => stop.abort(signal.reason));
   const findings = new Findings(asked.out);
+  const junit = asked.junit === undefined ? null : new JunitFile(asked.junit, () => findings.junit());
+  const saving = setInterval(() => junit?.saveIfDue(), 1_000);
   const search = { ...asked, findings, endMs: beganMs + asked.minutes * 60_000, stop: stop.signal };
   const threads = Math.max(1, Math.floor(availableParallelism() / 2));
   await Promise.all([
@@ -97,9 +103,11 @@ async function fuzz(asked: Order): Promise<void> {
     playScenarios(search, threads),
     exploreHistories(search),
   ]);
-  if (asked.junit !== undefined) writeFileSync(asked.junit, findings.junit());
-  const summary = `${findings.summary()}, ${((Date.now() - beganMs) / 1_000).toFixed(1)} s\n`;
-  process.stdout.write(summary, () => process.exit(findings.areGood ? 0 : 1));
+  clearInterval(saving);
+  if (!findings.areGood) process.exitCode = 1;
+  reportUnwritten(junit?.finish() ?? null);
+  process.stdout.write(`${findings.summary()}, ${((Date.now() - beganMs) / 1_000).toFixed(1)} s\n`);
+  endProcess();
 }
 
 async function playScenarios({ findings, firstSeed, out, stop }: Search, jobs: number): Promise<void> {

@@ -1,6 +1,6 @@
 /** `vigosim real`: plays each file in the simulator and on real processes, and prints both verdicts. */
 import { mkdtempSync, realpathSync, rmSync } from "node:fs";
-import { constants, tmpdir } from "node:os";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Refused } from "../../../src/adapters/os/refused.ts";
 import { refusalText } from "../../../src/adapters/terminal/refusal-text.ts";
@@ -12,6 +12,7 @@ import { playOrder } from "../../cli/play-order.ts";
 import type { RealOptions } from "../../cli/real-command.ts";
 import { reportOf, spanText, type RealNetwork } from "../../report/verdict-text.ts";
 import { RunOutput, canWriteAll } from "../../cli/run-output.ts";
+import { watchSignals } from "../../cli/signals.ts";
 import type { ReportedRun } from "../../report/page.ts";
 import { networkRefusal } from "../network/preflight.ts";
 import { playReal } from "./play.ts";
@@ -43,19 +44,17 @@ export async function playFiles(paths: readonly string[], options: RealOptions):
     return;
   }
   if (!canWriteAll([options.junit, options.report])) return;
+  const output = new RunOutput({ ...options, ...simulated });
   // All simulations come first: they would hold up the schedules of real runs, and the handlers of signals.
   const plays = files.map((file) => prepare(file, options));
+  const signal = watchSignals();
   const stop = new AbortController();
-  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
-    process.once(signal, () => {
-      process.exitCode = 128 + constants.signals[signal];
-      stop.abort();
-    });
-  }
+  signal.addEventListener("abort", () => stop.abort());
   try {
-    await playAll(plays, options, stop);
+    await playAll(plays, options.jobs, output, stop);
+    output.finish();
   } catch (caught) {
-    if (process.exitCode !== undefined) return;
+    if (signal.aborted) return output.finish();
     if (!(caught instanceof Refused)) throw caught;
     process.stderr.write(refusalText(caught.refusal));
     process.exitCode = 2;
@@ -96,8 +95,7 @@ function missingFor({ scenario, on }: PlayableFile): Refusal | null {
   return forNetwork ?? (names.some((name) => needsSmallDisk(scenario, name)) ? smallDiskRefusal() : null);
 }
 
-async function playAll(plays: readonly Play[], options: RealOptions, stop: AbortController): Promise<void> {
-  const output = new RunOutput({ ...options, ...simulated });
+async function playAll(plays: readonly Play[], jobs: number, output: RunOutput, stop: AbortController): Promise<void> {
   const waiting = plays.map((play, at) => ({ at, play }));
   // Each simulated run is followed by its real one. Those end in any order, and a run is printed once all before it are.
   const runs = plays.flatMap(({ inSimulator }) => [inSimulator, undefined]);
@@ -112,14 +110,13 @@ async function playAll(plays: readonly Play[], options: RealOptions, stop: Abort
       print();
     }
   };
-  const workers = Array.from({ length: Math.min(options.jobs, plays.length) }, work);
+  const workers = Array.from({ length: Math.min(jobs, plays.length) }, work);
   try {
     await Promise.all(workers);
   } finally {
     stop.abort();
     await Promise.allSettled(workers);
   }
-  output.finish();
 }
 
 /** Simulates a file now, and prepares its run on real processes. */

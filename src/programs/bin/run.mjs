@@ -33,13 +33,22 @@ function requireNode() {
 /**
  * npx puts a shell between itself and the program. Ending npx ends that shell, which passes no signal on and would
  * leave the program running for ever; so the program takes the loss of its parent for the signal it was denied.
+ * A signal to the whole process group reaches both, and must not count twice.
  */
 function endWithParent() {
   const parent = process.ppid;
+  let hasSignal = false;
+  // A listener of our own would keep the signal from ending a program that has none.
+  const emit = process.emit.bind(process);
+  process.emit = (name, ...rest) => {
+    if (name === "SIGTERM" || name === "SIGINT") hasSignal = true;
+    return emit(name, ...rest);
+  };
   const watch = setInterval(() => {
     if (process.ppid === parent) return;
     clearInterval(watch);
-    process.kill(process.pid, "SIGTERM");
+    // Signals are handled after timers, and before immediates.
+    setImmediate(() => hasSignal || process.kill(process.pid, "SIGTERM"));
   }, parentPollMs);
   watch.unref();
 }
