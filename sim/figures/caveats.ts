@@ -26,6 +26,8 @@ const doubts: Record<DelayName, Doubt> = {
   link_down: heavyLoss,
   stale: heavyLoss,
   unserved: heavyLoss,
+  rollout: heavyLoss,
+  drain: heavyLoss,
 };
 
 export class Caveats {

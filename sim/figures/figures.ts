@@ -42,6 +42,15 @@ export interface TrafficFigures {
   readonly leaves_out: string;
 }
 
+/** An order that a bolt has stored, and that no running server has at the end. */
+export interface LostOrder {
+  readonly order: string;
+  readonly bolt: string;
+  readonly at_ms: number;
+  /** What its operator was told. */
+  readonly answer: "confirmed" | "unconfirmed" | "unanswered";
+}
+
 export interface Figures {
   /** From the moment at which a bolt has stored a write until all members that it can reach have it. */
   readonly write_spread: Delays;
@@ -53,6 +62,15 @@ export interface Figures {
   /** Left out of a run on real processes, like the traffic, and of a run without machines. */
   readonly unserved?: Outages;
   readonly traffic?: TrafficFigures;
+  /** From a staged publish to its finish, and from the order to drain until `drained`. Left out without such an order. */
+  readonly rollout?: Delays;
+  readonly drain?: Delays;
+  /** The machines that have followed a hand-over or a failover. Left out like `unserved`. */
+  readonly machines_moved?: number;
+  /** The machines that have got a harmful state. Left out if no version has one. */
+  readonly machines_harmed?: number;
+  /** Left out if no order has written anything, or no member runs at the end. */
+  readonly lost_orders?: readonly LostOrder[];
 }
 
 /** A delay while it is measured, in µs. `afterUs` is Infinity if it never ended. */

@@ -1,7 +1,7 @@
 /**
  * Times for how long simulated machines are not served. An outage begins when the process of a machine's bolt ends, or
  * with a request that is refused or gets no answer, and ends with the next answer that serves it. A machine counts once
- * it has been served, while it runs, and until it is removed.
+ * it has been served or refused, while it runs, and until it is removed.
  */
 import { isServed } from "../../src/core/fleet-model/agent.ts";
 import type { AgentOutcome } from "../../src/core/agent/machine.ts";
@@ -11,6 +11,8 @@ import type { SimWorld } from "../world/world.ts";
 import type { Outages, Sample } from "./figures.ts";
 
 export class OutageWatch implements ServiceWatch<SimEnvoy> {
+  /** The machines that have gone to another bolt. */
+  readonly moved = new Set<SimEnvoy>();
   readonly #world: SimWorld;
   readonly #ended: Sample[] = [];
   readonly #sinceUs = new Map<SimEnvoy, number>();
@@ -21,8 +23,12 @@ export class OutageWatch implements ServiceWatch<SimEnvoy> {
   }
 
   onOutcome(envoy: SimEnvoy, askedUs: number, outcome: AgentOutcome): void {
-    if (!outcome.ok || "refusal" in outcome.reply) this.#begin(envoy, askedUs);
+    if (!outcome.ok || "refusal" in outcome.reply) this.#begin(envoy, askedUs, outcome.ok);
     else if (isServed(outcome.reply)) this.onEnd(envoy);
+  }
+
+  onMoved(envoy: SimEnvoy): void {
+    this.moved.add(envoy);
   }
 
   onBoltLost(envoy: SimEnvoy): void {
@@ -38,10 +44,10 @@ export class OutageWatch implements ServiceWatch<SimEnvoy> {
     this.#struck.add(envoy);
   }
 
-  /** Null if no machine has ever been served. */
+  /** Null if no machine has ever been served or refused. */
   outages(): { readonly sums: Pick<Outages, "machines" | "total_ms">; readonly samples: Sample[] } | null {
     const { envoys, loop } = this.#world;
-    if (!envoys.some(({ servedMs }) => servedMs !== null)) return null;
+    if (this.#sinceUs.size === 0 && !envoys.some(({ servedMs }) => servedMs !== null)) return null;
     const open = [...this.#sinceUs].filter(([envoy]) => !isRemoved(envoy));
     const all = [...this.#ended, ...open.map(([{ hostname }, atUs]) => ({ what: hostname, atUs, afterUs: Infinity }))];
     const totalUs = all.reduce((sum, { atUs, afterUs }) => sum + Math.min(afterUs, loop.nowUs - atUs), 0);
@@ -49,8 +55,8 @@ export class OutageWatch implements ServiceWatch<SimEnvoy> {
     return { sums: { machines, total_ms: Math.round(totalUs) / 1_000 }, samples: all };
   }
 
-  #begin(envoy: SimEnvoy, atUs: number): void {
-    if (envoy.servedMs !== null && envoy.isUp() && !this.#sinceUs.has(envoy)) this.#sinceUs.set(envoy, atUs);
+  #begin(envoy: SimEnvoy, atUs: number, isRefused = false): void {
+    if ((isRefused || envoy.servedMs !== null) && envoy.isUp() && !this.#sinceUs.has(envoy)) this.#sinceUs.set(envoy, atUs);
   }
 }
 

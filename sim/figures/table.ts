@@ -14,18 +14,23 @@ export interface FigureKind {
   readonly about: string;
   /** The delays that it sums up, if any. */
   readonly of?: DelayName;
+  /** A smaller fleet than the real one gives another value. */
+  readonly growsWithFleet?: true;
   readonly read: (figures: Figures) => FigureValue;
   /** Why the value of this run may be far from that of real servers. */
   readonly caveat?: (figures: Figures) => string | undefined;
 }
 
-export type DelayName = Exclude<keyof Figures, "traffic">;
+export type DelayName = Exclude<keyof Figures, "traffic" | "machines_moved" | "machines_harmed" | "lost_orders">;
+
+export const growingDelays: ReadonlySet<DelayName> = new Set(["unserved", "rollout", "drain"]);
 
 function time(of: DelayName, which: keyof Delays & `${string}_ms`, about: string): FigureKind {
   return {
     unit: "ms",
     about,
     of,
+    ...(growingDelays.has(of) && { growsWithFleet: true }),
     read: ({ [of]: delays }) => {
       if (delays === undefined) return null;
       // Machines that were always served have been measured too.
@@ -70,8 +75,33 @@ export const figureTable = {
   machines_unserved: {
     unit: "count",
     of: "unserved",
-    about: "The machines that were not served at some time.",
+    growsWithFleet: true,
+    about: "The machines that were refused or not served at some time.",
     read: ({ unserved }) => unserved?.machines ?? null,
+  },
+  rollout_time: time("rollout", "worst_ms", "The longest time from a staged publish to the finish of its rollout."),
+  drain_time: time("drain", "worst_ms", "The longest time from the order to drain a bolt until it was drained."),
+  machines_moved: {
+    unit: "count",
+    growsWithFleet: true,
+    about: "The machines that went to another bolt.",
+    read: ({ machines_moved }) => machines_moved ?? null,
+  },
+  machines_harmed: {
+    unit: "count",
+    growsWithFleet: true,
+    about: "The machines that a bad version reached: those that got a state which harms them.",
+    read: ({ machines_harmed }) => machines_harmed ?? null,
+  },
+  orders_lost: {
+    unit: "count",
+    about: "The orders that a bolt had stored, and that no running server had at the end.",
+    read: ({ lost_orders }) => lost_orders?.length ?? null,
+  },
+  confirmed_orders_lost: {
+    unit: "count",
+    about: "Those of them whose command had exited with 0.",
+    read: ({ lost_orders }) => lost_orders?.filter(({ answer }) => answer === "confirmed").length ?? null,
   },
   messages_sent: rate("messages_sent", "1/s", "The messages that a bolt sent to other bolts in a second, on average."),
   messages_received: rate("messages_received", "1/s", "The messages that it received from them in a second."),

@@ -1,7 +1,7 @@
 /** The figures of a run in a few lines, for people. The lines are not yet sanitized. */
 import { countText } from "../../src/adapters/wording/amount-text.ts";
 import type { Delay, Delays, Figures } from "./figures.ts";
-import { figureTable, figureText, type DelayName, type FigureName } from "./table.ts";
+import { figureTable, figureText, growingDelays, type DelayName, type FigureName } from "./table.ts";
 
 interface DelayWords {
   readonly title: string;
@@ -17,6 +17,8 @@ export const delayWords: Record<DelayName, DelayWords> = {
   link_down: { title: "marked as link down", one: "pair", open: "not marked" },
   stale: { title: "marked as stale", one: "pair", open: "not marked" },
   unserved: { title: "outages of machines", one: "outage", open: "not over" },
+  rollout: { title: "length of rollouts", one: "rollout", open: "not finished" },
+  drain: { title: "length of drains", one: "drain", open: "not over" },
 };
 
 /** The kinds of delay of which the run has measured some. */
@@ -33,9 +35,13 @@ export function figureLines(figures: Figures, without: readonly DelayName[] = []
     const { title } = delayWords[name];
     const machines = name === "unserved" ? `${countText(figures.unserved?.machines ?? 0, "machine")}, for ` : "";
     const lead = delays.never === delays.count ? machines.replace(" for", "") : machines;
-    const line = without.includes(name) ? [] : [`${title}: ${lead}${delaysText(delays, delayWords[name])}`];
+    const size = growingDelays.has(name) ? "; depends on the size of the fleet" : "";
+    const line = without.includes(name) ? [] : [`${title}: ${lead}${delaysText(delays, delayWords[name])}${size}`];
     return delays.caveat === undefined ? line : [...line, `caveat on ${title}: ${delays.caveat}`];
   });
+  const { machines_moved: moved = 0, machines_harmed: harmed } = figures;
+  if (moved > 0) lines.push(`moved to another bolt: ${countText(moved, "machine")}`);
+  if (harmed !== undefined) lines.push(`reached by a bad version: ${countText(harmed, "machine")}`);
   if (figures.traffic === undefined || figures.traffic.bolts.every(({ messages_sent }) => messages_sent === 0))
     return lines;
   const rate = (messages: FigureName, bytes: FigureName): string => {

@@ -8,6 +8,8 @@ import { leftOutOfTraffic } from "../world/traffic.ts";
 import type { SimWorld } from "../world/world.ts";
 import { Caveats } from "./caveats.ts";
 import { delaysOf, type Delays, type Figures, type Sample, type TrafficFigures } from "./figures.ts";
+import { DrainTimes, RolloutTimes } from "./long-orders.ts";
+import { LostOrders } from "./lost-orders.ts";
 import { OutageWatch } from "./outages.ts";
 import type { Reach, ReachChange, Side } from "./reach.ts";
 import { Silences, type PeerSeen } from "./silences.ts";
@@ -23,6 +25,9 @@ export interface WatchedRun {
 }
 
 export class FigureWatch {
+  readonly lostOrders: LostOrders;
+  readonly #rollouts = new RolloutTimes();
+  readonly #drains = new DrainTimes();
   readonly #run: WatchedRun;
   readonly #writes = new Writes();
   readonly #spreads = new Spreads<SimProcess>();
@@ -38,20 +43,26 @@ export class FigureWatch {
     this.#run = run;
     world.serviceWatch = this.#outages = new OutageWatch(world);
     this.#caveats = new Caveats(world);
+    this.lostOrders = new LostOrders(world);
     reach.listeners.push((change) => this.#onReach(change));
     const { onStep } = world;
     world.onStep = (touched) => {
       onStep?.(touched);
+      this.#drains.onStep(touched, world.loop.nowUs);
       if (this.#spreads.isAwaiting() || this.#lookUs.size > 0) for (const process of touched) this.#look(process);
     };
   }
 
   onInput(process: SimProcess, input: Input): void {
     if (input.type === "link" && this.#lookUs.has(process)) this.#lookUs.set(process, 0);
-    if (input.type !== "stored") return;
+    if (input.type !== "stored" || input.signed.length === 0) return;
     const { world, reach } = this.#run;
+    this.lostOrders.onStored(process, input.signed);
+    this.#rollouts.onStored(input.signed, world.loop.nowUs);
     for (const signed of input.signed) {
       const write = this.#writes.of(signed, process);
+      if (write?.what === "drain") this.#drains.begin(process, world.loop.nowUs);
+      if (write?.what === "end of a drain") this.#drains.cancel(process);
       if (write === null || (write.isAdmission && !this.#run.hasHadFault())) continue;
       this.#spreads.onWrite(write.what, process, reach.sideOf(process) ?? [], world.loop.nowUs, (server) => {
         const bolt = server.bolt();
@@ -65,6 +76,9 @@ export class FigureWatch {
     if (this.#final !== null) return this.#final;
     for (const watcher of this.#silences.watchers()) this.#readMarks(watcher);
     const outages = this.#outages.outages();
+    const { harms, loop } = this.#run.world;
+    const [rollouts, drains] = [this.#rollouts.samples(), this.#drains.samples(loop.nowUs)];
+    const lost = this.lostOrders.list();
     this.#final = {
       write_spread: this.#delays("write_spread", this.#spreads.samples()),
       heal: this.#delays("heal", this.#run.heals()),
@@ -72,6 +86,11 @@ export class FigureWatch {
       stale: this.#delays("stale", this.#silences.samples("stale")),
       ...(outages !== null && { unserved: { ...outages.sums, ...this.#delays("unserved", outages.samples) } }),
       traffic: trafficOf(this.#run.world),
+      ...(rollouts.length > 0 && { rollout: this.#delays("rollout", rollouts) }),
+      ...(drains.length > 0 && { drain: this.#delays("drain", drains) }),
+      ...(outages !== null && { machines_moved: this.#outages.moved.size }),
+      ...(harms.all.length > 0 && { machines_harmed: harms.reached }),
+      ...(lost !== null && { lost_orders: lost }),
     };
     return this.#final;
   }

@@ -250,6 +250,7 @@ export function fileContent(generated: GeneratedScenario): z.input<typeof scenar
     seed,
     ...generated.runSettings.reduce((all, one) => ({ ...all, ...one }), {}),
     bolts: { count: servers, ...bolts },
+    allow_refusals: true,
     settle: momentText(Math.max(settleMs(bolts), lasting.length === 0 ? 0 : lastingFaultUs / 1_000)),
     steps: steps.toSorted((a, b) => a.atMs - b.atMs).map(({ atMs, event }) => ({ at: momentText(atMs), ...event })),
     // Without a spanner every order is rightly refused, and the run would pass without having tried anything.

@@ -3,7 +3,7 @@ import { oracleTable } from "./oracle-table.ts";
 
 /** A violated oracle or expectation. */
 export interface Violation {
-  /** `I1` to `I24`, `P1` to `P11`, `R1` to `R6`, `O1` to `O10`, `bug`, `expect`, `strict`, `limitation` or `differs`. */
+  /** `I1` to `I24`, `P1` to `P11`, `R1` to `R6`, `O1` to `O10`, `bug`, `expect`, `step`, `unjudged`, `strict`, `limitation` or `differs`. */
   readonly oracle: string;
   readonly atUs: number;
   /** The event in which it was found; 0 for a periodic check between two events. */

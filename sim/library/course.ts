@@ -64,7 +64,8 @@ export class Course {
     const atUs = this.nowUs + 1;
     const until = lastingUs === undefined ? {} : { until: timeText(atUs + lastingUs) };
     const steps = [...content.steps, { at: timeText(atUs), ...event, ...until }];
-    this.#follow(scriptOf({ ...content, steps }, `steps[${content.steps.length}]`));
+    // The caller sees the answer to an order, and what is added may spoil a written step.
+    this.#follow(scriptOf({ ...content, steps, allow_refusals: true }, `steps[${content.steps.length}]`));
     this.#added++;
     const added = required(this.script.scenario.steps.at(-1), "a step was added, and there is none");
     const shape = shapeOf(added);

@@ -5,7 +5,7 @@ import type { Problem } from "../../src/adapters/yaml/problem.ts";
 import { required } from "../../src/core/kernel/assert.ts";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import { errorCode } from "../host/failures.ts";
-import { withIds } from "../fuzz/written/trial.ts";
+import { withIds } from "../play/step-requests.ts";
 import { contentOfFile } from "../host/file-content.ts";
 import { openScenarios } from "../host/files.ts";
 import type { Scenario as LoadedScenario } from "../scenario/grammar.ts";
@@ -33,11 +33,6 @@ export function scriptOf(given: unknown, added = ""): Script {
   const refusalOf = (problems: readonly Problem[]): SimError =>
     invalid(problems.map((one) => ({ ...one, path: without(added, one.path) })));
   if (!loaded.ok) throw refusalOf(loaded.problems);
-  // Nobody would see the warning about a state of `holds`. A policy that it names may yet be published.
-  const mistakes = loaded.warnings.filter(
-    ({ path }) => path.startsWith(`${added}.`) && /\.(?:check|refused|is)$/u.test(path),
-  );
-  if (mistakes.length > 0) throw refusalOf(mistakes);
   // The type is generated from the schema that the content has just passed.
   return { content: content as Scenario, scenario: withIds(loaded.scenario), warnings: loaded.warnings };
 }

@@ -43,8 +43,10 @@ export function worldOf(course: Course): World {
   const loadedState = memoizedByText(statesKept, (json) => {
     const { content } = course.script;
     const { expect = [] } = content;
+    // A run may be played beyond its end.
+    const settle = durationText(micros(course.script.scenario.settle + Math.max(0, course.nowUs - course.endUs)));
     const asked = { at: durationText(micros(course.nowUs)), expect: JSON.parse(json) as unknown };
-    const { scenario } = scriptOf({ ...content, expect: [...expect, asked] }, `expect[${expect.length}].expect`);
+    const { scenario } = scriptOf({ ...content, settle, expect: [...expect, asked] }, `expect[${expect.length}].expect`);
     const state = required(statesIn(scenario.expect).at(-1), "an expectation was added, and there is none");
     if (isLoadState(state)) requireMeasured(state, course.script.scenario);
     return state;

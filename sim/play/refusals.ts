@@ -2,13 +2,10 @@
  * Lists the refusals of a run, and whether an expectation asks for each. `--strict` fails on unexpected ones, because a
  * run in which nothing worked proves nothing.
  */
-import { endOf } from "../scenario/bounds.ts";
 import type { Expectation } from "../scenario/expectation-forms.ts";
-import { stateOf, statesIn } from "../scenario/expectations.ts";
+import { stateOf } from "../scenario/expectations.ts";
 import type { Scenario } from "../scenario/grammar.ts";
-import { everyBoltName } from "../scenario/load.ts";
 import type { RefusedOrder, ScenarioRun } from "./scenario-run.ts";
-import { unknownCheck } from "../scenario/state-words.ts";
 
 export interface RunRefusal {
   readonly atUs: number;
@@ -17,8 +14,13 @@ export interface RunRefusal {
   readonly isExpected: boolean;
 }
 
+interface Enrolling {
+  readonly saved: object | null;
+  readonly refusal: string | null;
+}
+
 interface RefusingRun extends Pick<ScenarioRun, "scenario" | "refusedOrders"> {
-  readonly envoys: ReadonlyMap<string, { readonly saved: object | null; readonly refusal: string | null }>;
+  readonly envoys: ReadonlyMap<string, Enrolling>;
 }
 
 /** The refused orders in the order of time, then the agents whose enrollment was refused. */
@@ -34,33 +36,37 @@ export function refusalsOf(run: RefusingRun, endUs: number): readonly RunRefusal
     seen.add(kind);
     refusals.push({ atUs, bolt, text: `${order}: ${code}`, isExpected: expect.some((one) => asksFor(one, refused)) });
   }
-  const wanted = expect.filter((one) => !("never" in one)).map(stateOf);
-  for (const [hostname, { saved, refusal }] of run.envoys) {
+  for (const { hostname, machine, isExpected } of refusedMachines(run))
+    refusals.push({ atUs: endUs, bolt: "", text: `enrollment of ${hostname}: ${machine.refusal}`, isExpected });
+  return refusals;
+}
+
+/** The agents whose enrollment was refused, and has not succeeded since. */
+export function refusedMachines<Machine extends Enrolling>(run: {
+  readonly scenario: Scenario;
+  readonly envoys: ReadonlyMap<string, Machine>;
+}): { readonly hostname: string; readonly machine: Machine; readonly isExpected: boolean }[] {
+  const wanted = run.scenario.expect.filter((one) => !("never" in one)).map(stateOf);
+  const refused = [];
+  for (const [hostname, machine] of run.envoys) {
+    const { saved, refusal } = machine;
     if (saved !== null || refusal === null) continue;
     const isExpected = wanted.some(
       (state) => "envoy" in state && "refused" in state && state.envoy === hostname && state.refused.includes(refusal),
     );
-    refusals.push({ atUs: endUs, bolt: "", text: `enrollment of ${hostname}: ${refusal}`, isExpected });
+    refused.push({ hostname, machine, isExpected });
   }
-  return refusals;
+  return refused;
 }
 
 /** The violations that `--strict` adds to a run. */
-export function strictViolations(scenario: Scenario, refusals: readonly RunRefusal[]): string[] {
-  const bolts = everyBoltName(scenario);
-  const counts = {
-    "refusals that no expectation asks for": refusals.filter(({ isExpected }) => !isExpected).length,
-    "expectations after the end of the run": scenario.expect.filter((one) => "at" in one && one.at > endOf(scenario))
-      .length,
-    "expectations of checks that do not exist": statesIn(scenario.expect).filter(
-      (state) => unknownCheck(state, bolts) !== null,
-    ).length,
-  };
-  return Object.entries(counts).flatMap(([what, count]) => (count === 0 ? [] : `${what}: ${count}`));
+export function strictViolations(refusals: readonly RunRefusal[]): string[] {
+  const count = refusals.filter(({ isExpected }) => !isExpected).length;
+  return count === 0 ? [] : [`refusals that no expectation asks for: ${count}`];
 }
 
 /** Whether an expectation asks for this refusal: by the id of its step, or, for a join, by the server that joins. */
-function asksFor(expectation: Expectation, { bolt, order, code, step }: RefusedOrder): boolean {
+export function asksFor(expectation: Expectation, { bolt, order, code, step }: Omit<RefusedOrder, "atUs">): boolean {
   const state = stateOf(expectation);
   const isWanted = !("never" in expectation);
   if ("answer" in state) return isWanted && state.answer === step && state.is.includes(code);

@@ -16,6 +16,7 @@ import type { KeptImage } from "../world/disk.ts";
 import type { AgentDisk, SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import { wordOf } from "../world/order-words.ts";
+import { orderIn } from "../world/orders.ts";
 import type { SimWorld } from "../world/world.ts";
 import { DryRuns } from "./dry-runs.ts";
 import { EventLog, type LogEntry } from "./event-log.ts";
@@ -61,6 +62,8 @@ export class ScenarioRun {
   readonly invites = new Map<string, HeldInvite>();
   /** Agents by hostname. */
   readonly envoys = new Map<string, SimEnvoy>();
+  /** The machines that have come by themselves, such as those of a cloud. */
+  readonly enrolledByFaults = new WeakSet<SimEnvoy>();
   /** Copies of bolts' disks, by the name that the fault `keep-image` gave them. */
   readonly images = new Map<string, KeptImage>();
   /** The copies that a standby kept, under the name of the image of its disk. */
@@ -149,7 +152,9 @@ export class ScenarioRun {
     const number = this.#nextRequest++;
     this.#pending.set(number, { what: `${order} on ${process.name}`, process, epoch: process.epoch() });
     const tellModel = this.model.onRequest(process, request);
+    const tellFate = orderIn(request)?.dryRun === false ? this.figures.lostOrders.onOrder(process, order) : null;
     this.world.ask(process, request, (answer) => {
+      tellFate?.(answer);
       tellModel(answer);
       this.#pending.delete(number);
       this.#passToChecker(process, request, answer);

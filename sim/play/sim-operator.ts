@@ -43,7 +43,7 @@ export function simOperator(run: ScenarioRun, stepId?: string): Simulator {
       // The map holds under each function what that function returned.
       return stepStates.get(make) as State;
     },
-    enroll: (settings, beside) => enroll(run, settings, beside),
+    enroll: (settings, beside) => enroll(run, settings, beside, stepId),
     enrollAgain: (envoy, settings) => enrollAgain(run, envoy, settings),
     setIntervals(server, id, intervals) {
       const process = run.bolt(server);
@@ -84,7 +84,7 @@ export function simOperator(run: ScenarioRun, stepId?: string): Simulator {
     createToken(on, pattern, count, { id, onResult }) {
       ask(on, id, { type: "token-create", pattern, count, ttlMs: dayMs, dryRun: false }, (answer) => {
         if (answer.type === "token-created" && answer.token !== null)
-          onResult(heldToken(run, run.bolt(on), answer.token));
+          onResult(heldToken(run, run.bolt(on), answer.token, stepId));
       });
     },
     consent(successor, leaver, { id, onResult }) {
@@ -129,12 +129,10 @@ function askFor(run: ScenarioRun, ownId: string | undefined): Ask {
     if (stepId !== undefined) stepRequestsOf(run).push(sent);
     run.ask(server, request, (answer) => {
       const word = answer.type === "envoys" && !answer.complete ? "partial" : codeOf(answer);
-      sent.answer = {
-        word,
-        atUs: loop.nowUs,
-        row: "row" in answer && typeof answer.row === "string" ? answer.row : null,
-      };
-      run.recordAnswer(id, word, unconfirmedBy(answer).length > 0);
+      const isUnconfirmed = unconfirmedBy(answer).length > 0;
+      const unconfirmedRow = isUnconfirmed && "row" in answer && typeof answer.row === "string" ? answer.row : null;
+      sent.answer = { word, atUs: loop.nowUs, unconfirmedRow };
+      run.recordAnswer(id, word, isUnconfirmed);
       then?.(answer);
     });
   };
@@ -145,7 +143,7 @@ function answerUnasked(run: ScenarioRun, stepId: string | undefined, word: strin
   run.recordAnswer(stepId, word);
   if (stepId === undefined) return;
   const atUs = run.world.loop.nowUs;
-  const answer = { word, atUs, row: null };
+  const answer = { word, atUs, unconfirmedRow: null };
   stepRequestsOf(run).push({ stepId, server: "", atUs, isOrder: false, isAlive: () => false, answer });
 }
 
@@ -162,10 +160,10 @@ function heldInvite(run: ScenarioRun, ask: Ask, bundle: Bundle, tokenSeed: Secre
   };
 }
 
-function heldToken(run: ScenarioRun, minter: SimProcess, token: SignedEnrollmentToken): HeldToken<SimEnvoy> {
+function heldToken(run: ScenarioRun, minter: SimProcess, token: SignedEnrollmentToken, stepId?: string): HeldToken<SimEnvoy> {
   const endpoints = [endpointOf(minter)];
   return {
-    enroll: (hostname, beside) => enroll(run, { hostname, token, endpoints }, beside),
+    enroll: (hostname, beside) => enroll(run, { hostname, token, endpoints }, beside, stepId),
     rename(envoy, hostname) {
       const settings = renameSettings(envoy, hostname, token);
       if (settings !== null) enrollAgain(run, envoy, settings);
@@ -173,11 +171,12 @@ function heldToken(run: ScenarioRun, minter: SimProcess, token: SignedEnrollment
   };
 }
 
-function enroll(run: ScenarioRun, settings: EnrollmentSettings, beside: string): void {
+function enroll(run: ScenarioRun, settings: EnrollmentSettings, beside: string, stepId?: string): void {
   const site = sitesOf(run.scenario).get(beside);
   if (site !== undefined) run.world.conditions.sites.set(site.index, beside);
   const envoy = run.world.addEnvoy(settings, site ?? run.bolt(beside));
   run.envoys.set(envoy.hostname, envoy);
+  if (stepId === undefined) run.enrolledByFaults.add(envoy);
 }
 
 /** The settings by which each renamed machine has got its hostname. */

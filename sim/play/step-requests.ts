@@ -1,8 +1,9 @@
 /**
- * Records what each step that has an id asks of the bolts, and what comes of it. Expectations see only the last word
+ * Records what each step asks of the bolts, and what comes of it. Expectations see only the last word
  * of a step; an operator who repeats orders also has to know which request failed, and which never got an answer.
  */
 import type { RowId } from "../../src/core/kernel/id.ts";
+import type { Scenario } from "../scenario/grammar.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
 
 export interface StepRequest {
@@ -14,8 +15,16 @@ export interface StepRequest {
   readonly isOrder: boolean;
   /** Whether the process that was asked still exists, so that an answer may yet come. */
   readonly isAlive: () => boolean;
-  /** `row` is the row of the roster that the answer confirms. */
-  answer: { readonly word: string; readonly atUs: number; readonly row: RowId | null } | null;
+  /** `row` is the row of the roster that the order has written, if the answer says that it is not confirmed. */
+  answer: { readonly word: string; readonly atUs: number; readonly unconfirmedRow: RowId | null } | null;
+}
+
+/** No id of a file has a space, so the new ones differ from all. */
+export function withIds(scenario: Scenario): Scenario {
+  const steps = scenario.steps.map((event, at) =>
+    "do" in event && event.id === undefined ? { ...event, id: `step ${at}` } : event,
+  );
+  return { ...scenario, steps };
 }
 
 const logs = new WeakMap<ScenarioRun, StepRequest[]>();

@@ -135,7 +135,9 @@ function withServers(text: string, names: readonly string[]): string {
 }
 
 function withSteps({ text, atUs }: Edit, steps: readonly object[]): string {
-  return steps.reduce<string>((soFar, step) => withItem(soFar, ["steps"], { at: momentText(atUs), ...step }), text);
+  // A click may well be refused, or spoil a later step.
+  const lenient = withKey(text, [], "allow_refusals", true);
+  return steps.reduce<string>((soFar, step) => withItem(soFar, ["steps"], { at: momentText(atUs), ...step }), lenient);
 }
 
 function momentText(us: number): string {

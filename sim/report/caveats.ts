@@ -1,22 +1,37 @@
 /** Words what a verdict has let pass or left out: known limitations, machines that wait, and what was not judged. */
 import { countText } from "../../src/adapters/wording/amount-text.ts";
+import type { LostOrder } from "../figures/figures.ts";
 import type { MetLimitation } from "../invariants/excuses.ts";
 import type { Waiting } from "../play/ending.ts";
 import type { Verdict } from "../play/play.ts";
 import { followedMax } from "../promises/machines/record.ts";
 import { fewOf } from "../world/names.ts";
 
-export type Caveats = Pick<Verdict, "limitations" | "waiting" | "sides" | "unjudged" | "unfollowed">;
+export type Caveats = Pick<Verdict, "limitations" | "waiting" | "sides" | "unjudged" | "unfollowed" | "figures">;
+
+const lostNamedMax = 20;
+const lostAnswers: Readonly<Record<LostOrder["answer"], string>> = {
+  confirmed: "had been confirmed",
+  unconfirmed: "had not been confirmed",
+  unanswered: "had got no answer",
+};
 
 /** A line for each, not yet sanitized. */
-export function caveatLines({ limitations = [], waiting = [], sides, unjudged, unfollowed }: Caveats): string[] {
+export function caveatLines({ limitations = [], waiting = [], sides, unjudged, unfollowed, figures }: Caveats): string[] {
+  const lost = figures?.lost_orders ?? [];
   return [
+    ...lost.slice(0, lostNamedMax).map(lostText),
+    ...(lost.length > lostNamedMax ? [`and ${lost.length - lostNamedMax} more lost orders, which -o json lists`] : []),
     ...limitations.map((one) => `${limitationText(one)} ${explainHint(one.id)}`),
     ...waiting.map(waitingText),
     ...(sides === undefined ? [] : [sidesText(sides)]),
     ...(unjudged === undefined ? [] : [`no oracle judged the end: ${unjudged}`]),
     ...(unfollowed === undefined ? [] : [unfollowedText(unfollowed)]),
   ];
+}
+
+function lostText({ order, bolt, at_ms, answer }: LostOrder): string {
+  return `lost order: ${order} on ${bolt} at ${Number((at_ms / 1_000).toFixed(1))} s, which ${lostAnswers[answer]}`;
 }
 
 export function limitationText({ id, headline, bolts, machines }: MetLimitation): string {
@@ -52,9 +67,11 @@ function sidesText(sides: readonly (readonly string[])[]): string {
 }
 
 /** What the line of the verdict adds to `pass`; null if the run has let nothing pass. */
-export function caveatGist({ limitations = [], waiting = [], unjudged }: Caveats): string | null {
+export function caveatGist({ limitations = [], waiting = [], unjudged, figures }: Caveats): string | null {
+  const lost = figures?.lost_orders?.length ?? 0;
   const machines = waiting.reduce((sum, one) => sum + one.machines.length, 0);
   const parts = [
+    ...(lost === 0 ? [] : [countText(lost, "lost order")]),
     ...(limitations.length === 0 ? [] : [countText(limitations.length, "known limitation")]),
     ...(machines === 0 ? [] : [`${countText(machines, "machine")} waiting`]),
     ...(unjudged === undefined ? [] : ["an unjudged end"]),

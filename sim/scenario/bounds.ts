@@ -24,14 +24,16 @@ export function healedAt({ steps }: Scenario): number {
 
 /** The end of the run, µs. */
 export function endOf(scenario: Scenario): number {
-  const lastActions = scenario.steps.map((step) => step.at + ("apart" in step ? (step.on.length - 1) * step.apart : 0));
-  return Math.max(healedAt(scenario), ...lastActions) + scenario.settle;
+  return Math.max(0, ...scenario.steps.map(lastMomentOf)) + scenario.settle;
 }
 
-/**
- * Finds expectations that are never checked. One after the end gets only a warning, because scenarios of earlier
- * releases have such.
- */
+function lastMomentOf(event: ScenarioEvent): number {
+  if ("fault" in event) return endOfFault(event);
+  if (event.do === "switch-off-drained") return event.until;
+  return event.at + ("apart" in event ? (event.on.length - 1) * event.apart : 0);
+}
+
+/** Finds expectations that are never checked. */
 export function checkTimes(scenario: Scenario, complain: Complain, warn: Complain): void {
   const endUs = endOf(scenario);
   scenario.expect.forEach((expectation, at) => {
@@ -44,7 +46,11 @@ export function checkTimes(scenario: Scenario, complain: Complain, warn: Complai
     const checkedUs = "at" in expectation ? expectation.at : Math.min(until, endUs);
     if (checkedUs > endUs) {
       const message = `The run ends at ${endUs / 1e6}s, before this is checked; raise settle or check earlier.`;
-      warn(["expect", at, "at"], { message, value: `${checkedUs / 1e6}s` });
+      complain(["expect", at, "at"], { message, value: `${checkedUs / 1e6}s` });
+    }
+    if (from > endUs) {
+      const message = `The run ends at ${endUs / 1e6}s, before this begins; raise settle or begin earlier.`;
+      complain(["expect", at, "from"], { message, value: `${from / 1e6}s` });
     }
     if ("since" in state && state.since > checkedUs) {
       const message = `This is last checked at ${checkedUs / 1e6}s, before its since begins.`;

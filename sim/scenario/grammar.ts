@@ -138,6 +138,10 @@ export const scenarioSchema = z.strictObject({
     .max(1_000)
     .default([])
     .describe("States that have to hold, and bounds on figures."),
+  allow_refusals: z
+    .boolean()
+    .optional()
+    .describe("The run may pass although steps are refused or never happen, and without a judged end."),
   settle: span("0s", "30d").prefault("5m").describe("How long everything is left alone after the last step."),
   exercise: z
     .array(z.enum(exerciseSteps))

@@ -223,7 +223,10 @@ function checkNames(scenario: Scenario, complain: Complain, warn: Complain): voi
     checkFields(state as object, ["expect", at, when], known, firstCheckedAt(expectation), complain);
     checkEnvoys(stateOf(expectation), ["expect", at, when], hostnames, complain);
     checkPairUse(scenario, stateOf(expectation), ["expect", at, when], complain);
-    checkWords(stateOf(expectation), names, (field, complaint) => warn(["expect", at, when, field], complaint));
+    checkWords(stateOf(expectation), names, (field, complaint) =>
+      // The library may yet publish a policy that `holds` asks for.
+      (field === "applied" ? warn : complain)(["expect", at, when, field], complaint),
+    );
     const choice = choiceIn(stateOf(expectation), [...known.bolts.keys()], policies);
     if (choice === null) return;
     for (const name of choice.given.filter((one) => !choice.known.includes(one)))

@@ -1,7 +1,4 @@
-/**
- * Finds checks, codes and texts in a state that can never match, so that `never` would pass whatever happens. They are
- * warnings, because a scenario of the last release has to go on loading (RL-7).
- */
+/** Finds checks, codes and texts in a state that can never match, so that `never` would pass whatever happens. */
 import { boltChecks, checkName, machineChecks, serverChecks } from "../../src/adapters/status/check-names.ts";
 import type { Complaint } from "../../src/adapters/yaml/problem.ts";
 import { errorCatalog } from "../../src/core/kernel/errors/catalog.ts";
@@ -15,29 +12,29 @@ export function isCode(answer: string): boolean {
 }
 
 /** The complaint about a state whose check does not exist for these bolts; else null. */
-export function unknownCheck(state: State, bolts: readonly string[]): Complaint | null {
+function unknownCheck(state: State, bolts: readonly string[]): Complaint | null {
   if (!("check" in state) || machineCheck.test(state.check)) return null;
   const known = [
     ...serverChecks.map(checkName),
     ...boltChecks.flatMap((check) => bolts.map((bolt) => `${check} ${bolt}`)),
   ];
   if (known.includes(checkName(state.check))) return null;
-  return { ...unknown("check", state.check, known), message: "There is no such check, so it always counts as ok." };
+  return { ...unknown("check", state.check, known), message: "There is no such check." };
 }
 
 /** `names` has all that the scenario's bolts and policies are ever called. */
 export function checkWords(
   state: State,
   names: { readonly bolts: readonly string[]; readonly policies: readonly string[] },
-  warn: (field: string, complaint: Complaint) => void,
+  complain: (field: string, complaint: Complaint) => void,
 ): void {
   const complaint = unknownCheck(state, names.bolts);
-  if (complaint !== null) warn("check", complaint);
+  if (complaint !== null) complain("check", complaint);
   if ("applied" in state && !names.policies.includes(state.applied))
-    warn("applied", unknown("policy", state.applied, names.policies));
+    complain("applied", unknown("policy", state.applied, names.policies));
   const answers = "refused" in state ? state.refused : "answer" in state ? state.is : [];
   const code = answers.find((one) => isCode(one) && !Object.hasOwn(errorCatalog, one));
   if (code === undefined) return;
   const message = "No refusal has this code.";
-  warn("refused" in state ? "refused" : "is", { ...unknown("code", code, Object.keys(errorCatalog)), message });
+  complain("refused" in state ? "refused" : "is", { ...unknown("code", code, Object.keys(errorCatalog)), message });
 }

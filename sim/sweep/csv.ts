@@ -8,7 +8,7 @@ import type { SweepShard } from "./shard.ts";
 export function* pointsCsv({ axes, figures, points }: SweepResults): Generator<string> {
   const ofPoint = ["seeds", "failed", "unconverged", "unjudged", "limitations"];
   const ofFigure = ["figure", "unit", "measured", "never", "median", "worst", "worst_seed", "replay", "caveat"];
-  yield csvRow([...axes.map(({ name }) => name), ...ofPoint, ...ofFigure]);
+  yield csvRow([...axes.map(({ name }) => name), ...ofPoint, ...ofFigure, "refused"]);
   for (const point of points) {
     const counts = [point, point.failed, point.unconverged, point.unjudged].map((some) => some?.seeds ?? 0);
     const head = [
@@ -22,7 +22,7 @@ export function* pointsCsv({ axes, figures, points }: SweepResults): Generator<s
         ? []
         : [[name, unit, one.seeds, one.never, one.median, one.worst, one.worst_seed, one.replay, one.caveat]];
     });
-    for (const tail of tails.length > 0 ? tails : [ofFigure.map(() => "")]) yield lineOf([...head, ...tail]);
+    for (const tail of tails.length > 0 ? tails : [ofFigure.map(() => "")]) yield lineOf([...head, ...tail, point.refused?.seeds ?? 0]);
   }
 }
 

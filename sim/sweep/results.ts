@@ -33,6 +33,8 @@ export interface Point {
   readonly failed: (SomeSeeds & { readonly violation: string }) | null;
   /** Seeds in which a write or a heal had not reached all bolts at the end. */
   readonly unconverged: SomeSeeds | null;
+  /** Seeds in which an order was refused that no expectation asks for. A failed seed counts with any refusal. */
+  readonly refused: SomeSeeds | null;
   /** Seeds whose end no oracle has judged. */
   readonly unjudged: SomeSeeds | null;
   /** Seeds that ended with machines that wait for their bolt. */
@@ -143,6 +145,7 @@ function pointOf(plan: SweepPlan, shards: readonly SweepShard[], point: number, 
     seeds: runs.length,
     failed: failed && { ...failed, violation: firstText("violations", point) ?? "" },
     unconverged: some((run) => isUnconverged(run, plan)),
+    refused: some((run) => run.refused === true),
     unjudged: some((run) => run.unjudged === true),
     waiting: some((run) => run.waiting === true),
     apart: some((run) => run.apart === true),

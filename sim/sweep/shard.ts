@@ -31,6 +31,7 @@ export type SweepPlan = z.infer<typeof planSchema>;
 const runSchema = z.object({
   figures: z.array(z.union([z.number(), z.literal("never"), z.null()])),
   failed: z.literal(true).optional(),
+  refused: z.literal(true).optional(),
   unjudged: z.literal(true).optional(),
   waiting: z.literal(true).optional(),
   apart: z.literal(true).optional(),
@@ -101,6 +102,7 @@ export function caveatKey(point: number, figure: string): string {
 export function measured({
   ok,
   violations,
+  refusals,
   figures,
   unjudged,
   waiting,
@@ -113,6 +115,7 @@ export function measured({
     run: {
       figures: figures === undefined ? [] : kinds.map(([, { read }]) => read(figures)),
       ...(!ok && { failed: true }),
+      ...(refusals.length > 0 && { refused: true }),
       ...(unjudged !== undefined && { unjudged: true }),
       ...(waiting !== undefined && { waiting: true }),
       ...(sides.length > 1 && { apart: true }),

@@ -20,16 +20,21 @@ export interface Note {
 /** How to read a table of these figures. */
 export function legendLines(shown: readonly FigureName[]): string[] {
   const hasBytes = shown.some((name) => figureTable[name].unit === "B/s");
+  const growing = shown.filter((name) => "growsWithFleet" in figureTable[name]);
   return [
     "Each figure is given as its median over the seeds, with its worst seed in parentheses.",
+    ...(growing.length > 0 ? [`These depend on the size of the fleet: ${growing.join(", ")}.`] : []),
     ...(hasBytes ? [`The bytes leave out ${leftOutOfTraffic}.`] : []),
   ];
 }
 
 /** The figures that are shown unless others are asked for: one or two of each subject. */
-export function usualFigures({ figures }: SweepResults): FigureName[] {
+export function usualFigures({ figures, points }: SweepResults): FigureName[] {
   const isDetail = (name: string): boolean => /_received$|(?<!^write)_median$/u.test(name);
-  return figures.flatMap(({ name, unit }) => (unit === "count" || isDetail(name) ? [] : name));
+  const saysLittle = (name: FigureName): boolean =>
+    figureTable[name].unit === "count" &&
+    ("of" in figureTable[name] || points.every((point) => (point.figures[name]?.worst ?? 0) === 0));
+  return figures.flatMap(({ name }) => (saysLittle(name) || isDetail(name) ? [] : name));
 }
 
 /** `loss=5% bolts=3` */
@@ -42,7 +47,7 @@ export function pointText({ set }: Point): string {
 }
 
 export function columnsOf({ axes, points }: SweepResults, shown: readonly FigureName[]): TableColumn[] {
-  const troubles = (["failed", "unconverged", "unjudged"] as const).filter((name) =>
+  const troubles = (["failed", "refused", "unconverged", "unjudged"] as const).filter((name) =>
     points.some((point) => point[name]),
   );
   return [
@@ -106,6 +111,10 @@ export function generalNotes({ points }: SweepResults, shown: readonly FigureNam
         limitations.filter((one) => one.id === id),
         (runs) => `${runs} relied on the known limitation ${id}: ${headline} ${explainHint(id)}`,
       ),
+    ),
+    ...noteOf(
+      points.flatMap(({ refused }) => refused ?? []),
+      (runs) => `Orders were refused in ${runs}.`,
     ),
     ...noteOf(
       points.flatMap(({ unjudged }) => unjudged ?? []),

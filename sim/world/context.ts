@@ -88,6 +88,8 @@ export interface AgentHabits {
 export interface ServiceWatch<Envoy> {
   /** Called when the request that the agent has sent at `askedUs` ends. */
   onOutcome(envoy: Envoy, askedUs: number, outcome: AgentOutcome): void;
+  /** It has saved a placement at another bolt. */
+  onMoved(envoy: Envoy): void;
   /** Called when the process that serves the agent has ended, which the agent may not know yet. */
   onBoltLost(envoy: Envoy): void;
   /** Called when the agent itself ends. */

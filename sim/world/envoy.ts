@@ -536,6 +536,7 @@ export class SimEnvoy implements AgentPorts {
           this.askedNames = noNames;
           this.onRenamed?.(saved.receipt.message.hostname);
         }
+        if (held !== null && held.owner !== placement.owner) this.#context.serviceWatch()?.onMoved(this);
         this.#context.onPlaceSaved(
           this,
           held !== null && (held.fence !== placement.fence || held.generation !== placement.generation),

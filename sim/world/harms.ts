@@ -64,6 +64,8 @@ export class Harms {
   readonly loop: Loop;
   /** Called with true when the first machine gets a state that cuts it off, and with false when the last loses it. */
   onCuts: ((isAnyCut: boolean) => void) | null = null;
+  /** How many machines have had a harmful state. */
+  reached = 0;
   #cuts = 0;
 
   constructor(loop: Loop) {
@@ -151,6 +153,7 @@ export class HarmLog {
       this.#harms.count(one, 1);
       one.harm.onPlaced?.(hostname);
     }
+    if (this.entries.length === 0 && begun.length > 0) this.#harms.reached++;
     this.entries.push(...begun);
     this.#placed = [...this.#placed, ...begun];
     this.#end(ended);

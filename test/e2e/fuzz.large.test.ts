@@ -84,7 +84,7 @@ test("TI-23 what fails is told with a line that has it again, kept, and in the J
   plantViolation(folder);
   const fuzz = `${program} --minutes 600 --seed 1 --out found --junit fuzz.xml`;
   const { code, out } = await run(folder, fuzz, [`FAIL  ${title}`, "FAIL  fuzz membership"]);
-  expect({ code, out }).toEqual({ code: 1, out: expect.stringMatching(/^[12] passed, \d+ failed: /mu) as unknown });
+  expect({ code, out }).toEqual({ code: null, out: expect.stringMatching(/^[12] passed, \d+ failed: /mu) as unknown });
   // Further topics may have had their turn before the signal came, and have failed for the same cause.
   // The exploration is the second that passes, if it has finished a part by then.
   const [passed = 0, failed = 0] = (/^(\d) passed, (\d+)/mu.exec(out) ?? []).slice(1).map(Number);
@@ -96,7 +96,7 @@ test("TI-23 what fails is told with a line that has it again, kept, and in the J
   expect(readFileSync(join(folder, "found", kept[1] ?? ""), "utf8")).toContain('Counterexample: [1000,""]');
   const xml = readFileSync(join(folder, "fuzz.xml"), "utf8");
   expect(xml).toContain('name="it\'s &lt;never&gt; &quot;1,000&quot; or more (as $planted)"');
-  expect(xml.match(/<testcase /gu)).toHaveLength(passed + failed);
+  expect(xml.match(/<testcase /gu)).toHaveLength(passed + failed + 1);
   expect(xml.match(/<failure message="[^"<]+">[^<]+again: [^<]+<\/failure>/gu)).toHaveLength(failed);
   const [property, scenario, ...others] = await again(folder, out);
   expect(others).toEqual([]);

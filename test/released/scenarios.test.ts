@@ -40,7 +40,7 @@ test("RL-7 the scenarios of the last release still pass", longTest, async () => 
   for (const [content] of scenariosIn(shippedFolder())) files.delete(content);
   if (files.size === 0) return;
   // One process plays them all, since it takes longer to warm up than to play one.
-  const { code, out, err } = await runProgram("vigosim", ["run", ...files.values()], "", longTest);
+  const { code, out, err } = await runProgram("vigosim", ["run", "--set", "allow_refusals=true", ...files.values()], "", longTest);
   expect(code, out + err).toBe(0);
   expect(out.match(/^pass /gmu)).toHaveLength(files.size);
 });
@@ -58,7 +58,7 @@ function scenariosIn(folder: string): (readonly [content: string, path: string])
       const path = join(folder, name);
       const loaded = loadScenario(read(name), path);
       if (!loaded.ok) throw new Error(`${name} does not load: ${JSON.stringify(loaded.problems)}`);
-      const played = JSON.stringify({ ...loaded.scenario, about: null, catches: null, rules: null });
+      const played = JSON.stringify({ ...loaded.scenario, about: null, catches: null, rules: null, allow_refusals: undefined });
       const mayUseStacks = name.startsWith("stacks/") || played.includes("stacks/");
       return [mayUseStacks ? played + policies.join("") : played, path];
     });

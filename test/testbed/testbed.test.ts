@@ -245,17 +245,11 @@ test.each([
   const isPaused = (pid: number): boolean => readFileSync(`/proc/${pid}/status`, "utf8").includes("T (stopped)");
   await expect.poll(() => processesWith(tmp, "server/main.js").some(isPaused)).toBe(true);
   child.kill(signal);
-  const { code } = await ended;
+  await ended;
   await expect.poll(() => processesWith(tmp)).toEqual([]);
   expect(readFileSync("/proc/mounts", "utf8")).not.toContain(tmp);
-  if (signal === "SIGINT") {
-    expect(code).toBe(130);
-    expect(readdirSync(tmp)).toEqual([]);
-  }
-  if (signal === "SIGHUP") {
-    expect(code).toBe(129);
-    expect(readdirSync(tmp)).toEqual([]);
-  }
+  expect(child.signalCode).toBe(signal);
+  if (signal !== "SIGKILL") expect(readdirSync(tmp)).toEqual([]);
 });
 
 test("a file that cannot be played starts nothing; in a folder it is left out", async () => {

@@ -8,8 +8,6 @@
  */
 import { parseDuration } from "../../../src/adapters/yaml/units.ts";
 import { required } from "../../../src/core/kernel/assert.ts";
-import { errorCatalog, errorOf, type ErrorCode } from "../../../src/core/kernel/errors/catalog.ts";
-import type { Retry } from "../../../src/core/kernel/errors/kinds.ts";
 import type { ScenarioRun } from "../../play/scenario-run.ts";
 import { endOf } from "../../scenario/bounds.ts";
 import { stateOf } from "../../scenario/expectations.ts";
@@ -18,7 +16,8 @@ import { isCode } from "../../scenario/state-words.ts";
 import { settleMs } from "../generated-scenario.ts";
 import { disastersAmong } from "../tiers.ts";
 import { drawFaults } from "./added-faults.ts";
-import { failedOrders, requestsByStep, type FailedOrder } from "./failed-orders.ts";
+import { failedOrders, requestsByStep, retryOf, type FailedOrder } from "../../play/failed-orders.ts";
+import { withEarlierFault } from "./earlier-fault.ts";
 import { endTrial, type Outcome } from "./outcome.ts";
 import {
   loadScript,
@@ -91,7 +90,7 @@ export class Surroundings {
 
   #begin(seed: number): { draft: Draft; script: Script } {
     const { content, scenario } = this.#written;
-    const own = content.steps.map((step, origin): Entry => ({ step, origin, failures: [] }));
+    const own = withEarlierFault(this.#written, seed).map((step, origin): Entry => ({ step, origin, failures: [] }));
     const added = this.#draw(scenario, seed).map((step): Entry => ({ step, origin: null, failures: [] }));
     const expect = keptExpectations(content);
     // A scenario that is at a limit of its size has no room for more.
@@ -115,6 +114,7 @@ export class Surroundings {
       seed,
       steps: entries.map(({ step }) => step),
       expect,
+      allow_refusals: true,
       settle: timeText(settleUs),
       // An added fault may keep one disaster from being repaired before the next.
       ...(disastersAmong(scenario.steps) > 1 && { pile_up: true }),
@@ -125,7 +125,8 @@ export class Surroundings {
   #withRepetitions(draft: Draft, script: Script, trial: Trial<unknown>, player: Player<unknown>): Draft | null {
     const { entries } = draft;
     const faults = entries.filter(({ origin }) => origin === null).map(({ step }) => step);
-    const firstUs = Math.min(...faults.map(({ at }) => usOf(at)));
+    const moved = entries.filter(({ origin, step }) => origin !== null && "fault" in step && step.at !== this.#written.content.steps[origin]?.at);
+    const firstUs = Math.min(...[...faults, ...moved.map(({ step }) => step)].map(({ at }) => usOf(at)));
     for (const [nowUs, run] of looks(script.scenario, trial, firstUs)) {
       const calmUs = Math.max(nowUs, ...faults.filter(({ at }) => usOf(at) <= nowUs).map(endUsOf));
       const failed = [...failedOrders(run, script.scenario.steps)].flatMap(([place, order]) => {
@@ -156,10 +157,6 @@ export class Surroundings {
 /** The expectations that judge a run with added faults. */
 export function keptExpectations({ expect = [] }: Content): Draft["expect"] {
   return expect.filter((one) => "despite_faults" in one && one.despite_faults === true);
-}
-
-function retryOf(why = ""): Retry | null {
-  return Object.hasOwn(errorCatalog, why) ? errorOf(why as ErrorCode).retry : null;
 }
 
 /** Plays a trial piece by piece. It pauses each second after a step, and just before each step. */

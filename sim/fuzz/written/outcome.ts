@@ -1,6 +1,6 @@
 /** What shrinking has to know of a run that has ended. It does not keep the world alive. */
 import type { LimitationId } from "../../invariants/limitations/all.ts";
-import { failedOrders, requestsByStep } from "./failed-orders.ts";
+import { failedOrders, requestsByStep } from "../../play/failed-orders.ts";
 import type { Ending, Script, Trial } from "./trial.ts";
 
 export interface Outcome<Result> extends Ending<Result> {

@@ -7,6 +7,7 @@ import { durationText } from "../../../src/adapters/yaml/units.ts";
 import { micros } from "../../../src/core/kernel/time.ts";
 import type { Violation } from "../../invariants/violation.ts";
 import type { ScenarioRun } from "../../play/scenario-run.ts";
+import { withIds } from "../../play/step-requests.ts";
 import type { Scenario, scenarioSchema } from "../../scenario/grammar.ts";
 import { withOneBoltEach } from "../../scenario/bolt-lists.ts";
 import { loadScenarioContent } from "../../scenario/load.ts";
@@ -50,14 +51,6 @@ export function loadScript(content: Content): Script | null {
 export function stepByStep(valid: unknown): Content {
   // Only lists of bolts are resolved, and the library's type adds only the second spelling of some words.
   return withOneBoltEach(valid).content as Content;
-}
-
-/** No id of a file has a space, so the new ones differ from all. */
-export function withIds(scenario: Scenario): Scenario {
-  const steps = scenario.steps.map((event, at) =>
-    "do" in event && event.id === undefined ? { ...event, id: `step ${at}` } : event,
-  );
-  return { ...scenario, steps };
 }
 
 export function timeText(us: number): string {

@@ -88,6 +88,7 @@ export type Scenario = {
   };
   /** Steps and faults, in any order. */ readonly steps: ReadonlyArray<Step | Fault>;
   /** States that have to hold, and bounds on figures. */ readonly expect?: ReadonlyArray<Expectation>;
+  /** The run may pass although steps are refused or never happen, and without a judged end. */ readonly allow_refusals?: boolean;
   /** How long everything is left alone after the last step. */ readonly settle?: string;
   /** Steps that an operator takes in turn after the run has settled. Each has to work. */ readonly exercise?: ReadonlyArray<"repair" | "list" | "enroll" | "publish" | "push" | "drain" | "remove" | "doctor">;
   /** It holds several disasters, so only what must survive those is judged, and the exercise if it can be. */ readonly pile_up?: boolean;
@@ -1421,7 +1422,7 @@ export type Expectation = {
       readonly expect: State;
     }
   | {
-      /** A figure of the whole run. */ readonly figure: "write_median" | "write_worst" | "writes_never" | "heal" | "link_down_median" | "link_down_worst" | "stale_median" | "stale_worst" | "unserved_median" | "unserved_worst" | "machines_unserved" | "messages_sent" | "messages_received" | "bytes_sent" | "bytes_received";
+      /** A figure of the whole run. */ readonly figure: "write_median" | "write_worst" | "writes_never" | "heal" | "link_down_median" | "link_down_worst" | "stale_median" | "stale_worst" | "unserved_median" | "unserved_worst" | "machines_unserved" | "rollout_time" | "drain_time" | "machines_moved" | "machines_harmed" | "orders_lost" | "confirmed_orders_lost" | "messages_sent" | "messages_received" | "bytes_sent" | "bytes_received";
       /** Its largest allowed value: a duration for a time, a size for bytes in a second, and else a number. */ readonly at_most: string | number;
     }
 );

@@ -185,7 +185,7 @@ function verdictOf(
 ): RealVerdict {
   const { scenario, schedule } = run;
   const refusals = refusalsOf(run, schedule.nowUs);
-  if (isStrict) for (const text of strictViolations(scenario, refusals)) run.fail("strict", "", text);
+  if (isStrict) for (const text of strictViolations(refusals)) run.fail("strict", "", text);
   const violations = run.violations.list().map((one) => ({ ...one, text: named(one.text) }));
   const logEntries = run.eventLog.entries().map((one) => ({ ...one, text: named(one.text) }));
   return {

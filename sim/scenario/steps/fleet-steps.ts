@@ -6,8 +6,8 @@ import { typed, type StepOrder } from "./operator.ts";
 import { keyOrNull, on, simulatedStep, stepKind } from "./step.ts";
 
 const hostname = z.string().max(300).describe("The hostname.");
-/** How often an operator who waits for a drain asks for its status. */
-const pollUs = 700_000;
+/** The pause of an operator who waits for a drain grows from the first of these to the second. */
+const pollUs = { first: 700_000, longest: 10_000_000 };
 
 export const fleetSteps = [
   stepKind("reassign", {
@@ -169,22 +169,24 @@ export const fleetSteps = [
       bolt: name("The bolt that is drained."),
       until: moment.describe("When he stops asking, or switches it on again."),
     },
-    answers: ["drain"],
+    answers: ["drain", "not drained"],
     notReal: "Steps cannot cut the power of a real process.",
     play: (step, simulator) => {
       const server = simulator.server(step.bolt);
       const leftUs = (): number => step.until - simulator.world.loop.nowUs;
       const poll = (pauseUs: number): void =>
         simulator.ask(step.on, step.id, drainStatus(server.id).request, (answer) => {
-          if (answer.type !== "drain" || answer.report.state === "active" || leftUs() <= pauseUs) return;
-          if (answer.report.state !== "drained") return simulator.after(pauseUs, () => poll(Math.round(pauseUs * 1.2)));
+          const state = answer.type === "drain" ? answer.report.state : null;
+          if (state === "active" || leftUs() <= pauseUs) return simulator.recordAnswer(step.id, "not drained");
+          const nextUs = Math.min(Math.round(pauseUs * 1.2), pollUs.longest);
+          if (state !== "drained") return simulator.after(pauseUs, () => poll(nextUs));
           simulator.after(0, () => {
             if (!server.isUp() || server.isPaused()) return;
             server.crash(true);
             simulator.after(leftUs(), () => server.start());
           });
         });
-      poll(pollUs);
+      poll(pollUs.first);
     },
   }),
   stepKind("rebalance-order", {

@@ -70,3 +70,6 @@ export const on = name("The bolt that gets the request.");
 export function keyOrNull(operator: Operator, server: string | undefined): BoltId | null {
   return server === undefined ? null : operator.keyOf(server);
 }
+
+/** The answers of a step that has not happened, although no bolt has refused it. */
+export const undoneAnswers: readonly string[] = ["no process", "no token", "no backup", "not drained"];

@@ -23,7 +23,7 @@ interface KeptToken {
 const keptTokens = (): Map<string, KeptToken> => new Map();
 const notReal = "only the simulator keeps enrollment tokens by name";
 /** The answer of a step whose token was never made. */
-export const noToken = "no token";
+const noToken = "no token";
 
 const tokenName = name("The name that make-token or renew-token gave the token.");
 const via = names("The bolts that the agents ask, in turn; those in the token unless given.").optional();

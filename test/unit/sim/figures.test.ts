@@ -6,7 +6,7 @@ import { figureTable } from "../../../sim/figures/table.ts";
 import { delayWords, figureLines } from "../../../sim/figures/text.ts";
 import { beginPlay, play, playUntil, type PlayOptions, type Verdict } from "../../../sim/play/play.ts";
 import { reportPage } from "../../../sim/report/page.ts";
-import { reportOf } from "../../../sim/report/verdict-text.ts";
+import { linesOf, reportOf } from "../../../sim/report/verdict-text.ts";
 import { scenarioSchema, type Scenario } from "../../../sim/scenario/grammar.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
 
@@ -248,4 +248,50 @@ test("the report has the figures beside the verdict", () => {
   expect(reportPage([{ report, timeline: null }], { bytes: false, realCrypto: false })).toMatch(
     /spread of writes: .*traffic of a bolt/su,
   );
+});
+
+test("a drain is timed until its last machine has arrived, and moves are counted", () => {
+  const off = { at: "15s", fault: "agent-crash", envoys: "web1.b3.*", until: "80s" };
+  const figures = figuresAfter([machines, off, { at: "20s", do: "drain", on: "b1", bolt: "b3" }]);
+  expect(figures.machines_moved).toBe(2);
+  expect(figureTable.drain_time.read(figures)).toBeGreaterThan(60_000);
+  expect(figureTable.drain_time.read(figures)).toBeLessThan(75_000);
+  const { until: _, ...forGood } = off;
+  const endless = figuresAfter([machines, forGood, { at: "20s", do: "drain", on: "b1", bolt: "b3" }]);
+  expect([figureTable.drain_time.read(endless), endless.machines_moved]).toEqual(["never", 1]);
+});
+
+test("a rollout is timed until its finish, and a bad version counts the machines that it reached", () => {
+  const first = { at: "15s", do: "publish", on: "b1", says: "old" };
+  const staged = { at: "40s", do: "publish", on: "b1", says: "new", plan: { waves: [{ canaries: 1 }, "rest"] } };
+  const after = (step: object): Figures => played([machines, first, step], { settle: "5m" }).run.figures.finish();
+  const good = after(staged);
+  expect(figureTable.rollout_time.read(good)).toBeGreaterThan(1_000);
+  expect(good.machines_harmed).toBeUndefined();
+  const bad = after({ ...staged, harm: { does: "fails" } });
+  expect([figureTable.rollout_time.read(bad), bad.machines_harmed]).toEqual(["never", 1]);
+});
+
+test("a machine whose enrollment is refused is unserved", () => {
+  const figures = figuresAfter([{ ...machines, on: "b1", hostname: "web{n}.nowhere.example.org" }]);
+  expect(figureTable.machines_unserved.read(figures)).toBe(2);
+});
+
+test("each order that dies with its bolt is named, with what its operator was told", () => {
+  const steps = [
+    machines,
+    { at: "8s", do: "pin", on: "b3", hostname: "kept.example.org", to: "b1" },
+    { ...cut, until: "70s" },
+    { at: "20s", do: "pin", on: "b3", hostname: "a.example.org", to: "b1" },
+    { at: "30s", do: "invite", on: "b3", as: "ticket" },
+    { at: "40s", do: "take-out", on: "b3", envoy: "web1.b3.example.com" },
+  ];
+  expect(figuresAfter(steps).lost_orders).toEqual([]);
+  const verdict = played([...steps, { ...crash, at: "65s" }]);
+  expect(verdict.figures?.lost_orders?.map(({ at_ms, answer }) => [at_ms, answer])).toEqual([
+    [20_000, "unconfirmed"],
+    [30_000, "confirmed"],
+    [40_000, "unconfirmed"],
+  ]);
+  expect(linesOf(reportOf("", verdict, 0), "")).toContain("lost order: pin on b3 at 20 s, which had not been confirmed");
 });

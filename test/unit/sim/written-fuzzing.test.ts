@@ -139,6 +139,26 @@ test("an order that is lost with its bolt is given again at another", () => {
   ]);
 });
 
+test("a confirmed order is not given again, also if it is lost", () => {
+  const script = scriptOf([
+    { at: "20s", do: "invite", on: "b2", as: "ticket" },
+    { at: "25s", fault: "power-cut", bolt: "b2" },
+  ]);
+  expect(around(script, { at: "19s", fault: "isolate", bolts: "b2", until: "26s" }).orders).toEqual(["20 invite b2"]);
+});
+
+test("even seeds move a lasting fault to just after an order, but not before the set-up", () => {
+  const script = scriptOf([
+    { at: "20s", do: "pin", on: "b2", hostname: "a.example.org", to: "b1" },
+    { at: "40s", do: "publish", on: "b2", says: "new" },
+    { at: "60s", fault: "power-cut", bolt: "b2" },
+  ]);
+  const surroundings = new Surroundings(script, () => []);
+  const moments = seeds.map((seed) => surroundings.withFaults(seed).scenario.steps.find((one) => "fault" in one)?.at);
+  expect(new Set(moments.map((us = 0) => 10 * Math.floor(us / 10e6)))).toEqual(new Set([20, 40, 60]));
+  expect(moments.filter((us = 0) => us > 20e6 && us < 20.002e6).length).toBeGreaterThan(0);
+});
+
 test("a question is not repeated, nor an order that the scenario itself has refused or expects to be", () => {
   const script = scriptOf(
     [

@@ -1,22 +1,24 @@
 /**
  * Finds the steps of a run whose orders have come to nothing: they were refused, their bolt died before it answered, or
- * they were confirmed and no running server has them (the known limitation `order-not-passed-on`).
+ * they were not confirmed and no running server has them.
  */
-import { append } from "../../../src/core/kernel/collections.ts";
-import type { ScenarioRun } from "../../play/scenario-run.ts";
-import { stepRequestsOf, type StepRequest } from "../../play/step-requests.ts";
-import type { ScenarioEvent } from "../../scenario/grammar.ts";
-import { isCode } from "../../scenario/state-words.ts";
-import type { Step } from "../../scenario/steps.ts";
-import { admitRetryUs } from "../../scenario/steps/member-steps.ts";
-import { noToken } from "../../scenario/steps/token-steps.ts";
+import { append } from "../../src/core/kernel/collections.ts";
+import { errorCatalog, errorOf, type ErrorCode } from "../../src/core/kernel/errors/catalog.ts";
+import type { Retry } from "../../src/core/kernel/errors/kinds.ts";
+import type { ScenarioRun } from "./scenario-run.ts";
+import { stepRequestsOf, type StepRequest } from "./step-requests.ts";
+import type { ScenarioEvent } from "../scenario/grammar.ts";
+import { isCode } from "../scenario/state-words.ts";
+import type { Step } from "../scenario/steps.ts";
+import { admitRetryUs } from "../scenario/steps/member-steps.ts";
+import { undoneAnswers } from "../scenario/steps/step.ts";
 
 export interface FailedOrder {
-  /** The code of the refusal, or else `no process`, `no token`, `unanswered` or `lost`. */
+  /** The code of the refusal, one of `undoneAnswers`, `unanswered` or `lost`. */
   readonly why: string;
   /** The servers at which it has failed. */
   readonly servers: readonly string[];
-  /** The fields that a repetition has to change: it leaves out what has worked, and avoids a bolt that has lost it. */
+  /** The fields that a repetition has to change: it leaves out what has worked, and avoids a bolt that stays down. */
   readonly change: { readonly on?: string | string[]; readonly bolts?: string[] };
 }
 
@@ -39,10 +41,34 @@ export function failedOrders(run: ScenarioRun, steps: readonly ScenarioEvent[]):
   for (const [place, requests] of requestsByStep(run, steps)) {
     const step = steps[place];
     if (step === undefined || !("do" in step) || isUnderWay(step, requests, run.world.loop.nowUs)) continue;
-    const failure = refusalOf(step, requests) ?? lossOf(step, requests, run);
-    if (failure !== null) failed.set(place, failure);
+    const failure = refusalOf(step, requests) ?? lossOf(requests, run);
+    if (failure !== null) failed.set(place, { ...failure, change: { ...otherBolt(step, run), ...failure.change } });
   }
   return failed;
+}
+
+/** The steps whose last answer is a refusal, or that never got one, each with the server that was asked. */
+export function refusedSteps(
+  run: ScenarioRun,
+  steps: readonly ScenarioEvent[],
+): { readonly step: Step; readonly why: string; readonly server: string }[] {
+  return [...requestsByStep(run, steps)].flatMap(([place, requests]) => {
+    const step = steps[place];
+    if (step === undefined || !("do" in step)) return [];
+    const refusal = refusalOf(step, requests);
+    return refusal === null ? [] : { step, why: refusal.why, server: refusal.servers[0] ?? "" };
+  });
+}
+
+export function retryOf(why = ""): Retry | null {
+  return Object.hasOwn(errorCatalog, why) ? errorOf(why as ErrorCode).retry : null;
+}
+
+/** An operator whose bolt stays down turns to another member. */
+function otherBolt(step: Step, run: ScenarioRun): FailedOrder["change"] {
+  if (!("on" in step) || typeof step.on !== "string" || run.find(step.on)?.isLeftDown !== true) return {};
+  const member = run.world.processes.find((server) => server.outline()?.phase === "member");
+  return member === undefined ? {} : { on: member.name };
 }
 
 function isUnderWay(step: Step, requests: readonly StepRequest[], nowUs: number): boolean {
@@ -56,7 +82,7 @@ function isUnderWay(step: Step, requests: readonly StepRequest[], nowUs: number)
 /** Null for a request that has worked. */
 function whyFailed({ answer }: StepRequest): string | null {
   if (answer === null) return "unanswered";
-  return isCode(answer.word) || answer.word === "no process" || answer.word === noToken ? answer.word : null;
+  return isCode(answer.word) || undoneAnswers.includes(answer.word) ? answer.word : null;
 }
 
 function refusalOf(step: Step, requests: readonly StepRequest[]): FailedOrder | null {
@@ -76,14 +102,12 @@ function refusalOf(step: Step, requests: readonly StepRequest[]): FailedOrder | 
   return last === requests.at(-1) ? { why, servers: [last.server], change: {} } : null;
 }
 
-function lossOf(step: Step, requests: readonly StepRequest[], { world }: ScenarioRun): FailedOrder | null {
+function lossOf(requests: readonly StepRequest[], { world }: ScenarioRun): FailedOrder | null {
   const last = requests.at(-1);
-  const row = last?.answer?.row ?? null;
-  if (last === undefined || row === null || !last.isOrder || last.isAlive() || !("on" in step)) return null;
+  const row = last?.answer?.unconfirmedRow ?? null;
+  if (last === undefined || row === null || !last.isOrder || last.isAlive()) return null;
   const running = world.processes.filter((server) => server.isUp());
   // A server that is still starting has yet to show what its disk holds.
   if (running.some((server) => server.bolt() === null || server.bolt()?.roster.get(row) !== undefined)) return null;
-  const members = running.filter((server) => server.outline()?.phase === "member").map(({ name }) => name);
-  const on = members.includes(last.server) ? last.server : members[0];
-  return on === undefined ? null : { why: "lost", servers: [last.server], change: { on } };
+  return { why: "lost", servers: [last.server], change: {} };
 }
