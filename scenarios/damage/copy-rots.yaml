@@ -7,6 +7,7 @@ bolts:
   checkin: 10s
   each:
     b1: {peers: {standby: b2}}
+allow_refusals: true
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}

@@ -3,6 +3,7 @@ about: >-
   Agents want in with a token for everything and with names that are a script, escape codes, a path, a wildcard, 300
   characters or look-alikes. Each is told HOSTNAME_INVALID, nothing of it is on record, and the agents beside them come in.
 bolts: {count: 2, tier1: 5s, checkin: 10s, patterns: ["*.{name}.example.com"]}
+allow_refusals: true
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

@@ -4,6 +4,7 @@ about: >-
   and after; its envoys are served all along, and the other bolts take new ones.
 rules: [LI-15, BO-3]
 bolts: {count: 3, tier1: 5s, checkin: 10s, each: {b3: {license_ends: 200s}}}
+allow_refusals: true
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -5,6 +5,7 @@ about: >-
   sum and nobody new gets in, while everyone that is enrolled is served on.
 rules: [LI-15]
 bolts: {count: 3, tier1: 5s, checkin: 10s, license_mode: aggregate, nodes: 40}
+allow_refusals: true
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

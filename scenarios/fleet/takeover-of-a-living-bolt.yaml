@@ -4,6 +4,7 @@ about: >-
   its own side never notice. Back again it keeps the ones it has, takes no others, and knows who has gone.
 rules: [PL-10, PL-16]
 bolts: {count: 3, tier1: 5s, checkin: 10s}
+allow_refusals: true
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 5s, do: admit, bolts: [b2, b3], by: b1}

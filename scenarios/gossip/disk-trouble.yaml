@@ -1,6 +1,7 @@
 name: disks full, read-only, failing, slow
 about: A bolt whose disk refuses says so and loses nothing that it acknowledged; after a restart with room it goes on.
 bolts: {count: 4, patterns: "*.{name}.example.com", tier1: 5s}
+allow_refusals: true
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -2,6 +2,7 @@ name: killed machines keep their places after a failover
 about: They have not signed off, and the dead bolt's last fleet lists them. So they are not forgotten, and a replacement waits.
 bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b1: {peers: {standby: b2}}}}
 settle: 5m
+allow_refusals: true
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}

@@ -3,6 +3,7 @@ about: The last release has stored the revocation, and the upgraded bolt knows i
 seed: 148008481
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {release: 0.6.0, standalone: true}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 30s, do: enroll, on: b1, envoys: 4, hostname: "web{n}.b1.example.com", dry_run: first}
   - {at: 59s, do: make-token, on: b1, as: t1x60000, hostnames: t1x60000-*, uses: 1, ttl: 1m, dry_run: first}

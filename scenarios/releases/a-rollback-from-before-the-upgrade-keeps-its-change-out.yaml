@@ -3,6 +3,7 @@ about: The upgraded bolt refuses to publish again what was withdrawn under the l
 seed: 119000381
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {release: 0.6.0, standalone: true}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 40s, do: publish-crates, on: b1, says: at 40s, lines: [{match: web1.*, crates: [assets, db, tools, web, base]}, {match: "*", crates: [base, web, tools, assets]}], without: [], edition: 1}
   - {at: 40s200ms, do: publish-crates, on: b1, says: at 40s bad, lines: [{match: web1.*, crates: [assets, db, tools, web, base]}, {match: "*", crates: [base, web, tools, assets]}], without: [], edition: 5}

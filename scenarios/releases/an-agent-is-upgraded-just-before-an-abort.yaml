@@ -4,6 +4,7 @@ seed: 108000232
 agents: {release: 0.6.0}
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 10s}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}

@@ -2,6 +2,7 @@ name: crossed removals
 about: On two sides of a split two bolts remove each other. The elder's REMOVE counts, the younger's does not, and everyone agrees.
 rules: [VI-6]
 bolts: {count: 4, patterns: "*.{name}.example.com", tier1: 5s}
+allow_refusals: true
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

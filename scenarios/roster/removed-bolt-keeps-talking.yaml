@@ -2,6 +2,7 @@ name: removed bolt that keeps talking
 about: A removed bolt goes on minting and claiming. Its rows count as nothing, spread no further, and it learns that it was removed.
 rules: [RO-14]
 bolts: {count: 3, patterns: "*.{name}.example.com", tier1: 5s}
+allow_refusals: true
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

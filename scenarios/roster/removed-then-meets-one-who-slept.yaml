@@ -2,6 +2,7 @@ name: a removed server meets one that slept through its removal
 about: A bolt that has not heard of a removal does not bring the removed one back.
 rules: [GS-5]
 bolts: {count: 4, tier1: 5s}
+allow_refusals: true
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -37,7 +37,7 @@ const otherEngine = { seed: 4_711, env: { TZ: "Asia/Kathmandu", LC_ALL: "tr_TR.U
 export function addCompare(root: Command): void {
   const command = root
     .command("compare")
-    .description("Play twice and name the first event that differs. Exit 0: none does, 1: one does, 2: a bad file.")
+    .description("Play each file twice, to check determinism. Exit 0: the runs are equal, 1: they differ, 2: a bad file.")
     .argument("<file...>", "scenario files, or folders of them")
     .option("--seed <n>", "instead of the file's seed", whole);
   withModeOptions(command, ["--bytes", "--real-crypto"])
@@ -55,6 +55,8 @@ async function compareAll(paths: readonly string[], options: CompareOptions): Pr
   if ((options.save ?? options.with) !== undefined && files.length > 1)
     return refuse(refusalText({ code: "USAGE_INVALID", message: "A log holds one run.", next: "name one scenario" }));
   if (options.with !== undefined && !statSync(options.with).isFile()) return refuseLog(1);
+  if (paths.length > 1)
+    process.stderr.write("Each file is compared with a second run of itself. To compare files, use vigosim sweep A B.\n");
   for (const { scenario } of files) {
     const { seed = scenario.seed, bytes: inBytes, realCrypto } = options;
     const run: Run = [scenario, { seed, inBytes, realCrypto, keepRecords: 0 }];

@@ -1,7 +1,7 @@
 /** The output of `vigosim faults`: every step and fault with its parameters, from the schema that editors use too. */
 import { z } from "zod";
 import { faultForms, isEverydayFault, type Fault } from "../scenario/fault-forms.ts";
-import { dryRun } from "../scenario/steps/step.ts";
+import { dryRun, when } from "../scenario/steps/step.ts";
 import { stepForms, subjectOfStep } from "../scenario/steps.ts";
 import { isLinkFault } from "../scenario/link-faults.ts";
 import { append } from "../../src/core/kernel/collections.ts";
@@ -97,7 +97,7 @@ export function formsText(chosen: readonly string[] = []): string {
     return lines.length === 0 ? [] : [...heading, ...lines, ""];
   };
   return [
-    ...section(steps, stepsHeading, `  Every step takes dry_run. ${dryRun.description ?? ""}`),
+    ...section(steps, stepsHeading, `  Every step takes dry_run. ${dryRun.description ?? ""}\n  Every step takes when. ${when.description ?? ""}`),
     ...section(faults, faultsHeading),
     "Times are 200ms, 5s, 10m; a share is 20%; a range 1ms..20ms. More: docs/simulator/scenarios.md\n",
   ].join("\n");
@@ -123,7 +123,7 @@ interface JsonSchema {
 }
 
 /** All forms have these, and the headings show them. */
-const shared: ReadonlySet<string> = new Set(["at", "id", "dry_run", "do", "fault"]);
+const shared: ReadonlySet<string> = new Set(["at", "id", "when", "dry_run", "do", "fault"]);
 
 function formText(kind: string, subject: string, form: z.ZodType): FormText {
   const schema = z.toJSONSchema(form, { io: "input" }) as JsonSchema;

@@ -13,7 +13,9 @@ import {
   type Interval,
   type OutputFormat,
 } from "./option-values.ts";
-import { showStatus } from "./show-status.ts";
+import { commaSeparated } from "../../src/adapters/input/command-line.ts";
+import { questionForms } from "../report/questions.ts";
+import { showAnswers } from "./show-answers.ts";
 import { playAll } from "./play-all.ts";
 import type { PlayOrder } from "./play-order.ts";
 import { withProgress } from "./progress.ts";
@@ -35,8 +37,9 @@ interface RunOptions {
   readonly junit?: string;
   readonly report?: string;
   readonly output: OutputFormat;
-  readonly until?: number;
-  readonly show?: string;
+  readonly until?: readonly number[];
+  readonly show?: readonly string[];
+  readonly ask?: readonly string[];
   readonly failFast: boolean;
   readonly jobs: number;
 }
@@ -53,8 +56,9 @@ export function addRun(root: Command): void {
     .option("--trace <file>", "write every event of the last run as JSON lines")
     .option("--junit <file>", "write a JUnit report")
     .option("--report <file>", "write an HTML page: verdicts, faults, messages, states of bolts, causes")
-    .option("--until <time>", "with --show: play one file up to there, without a verdict", moment)
-    .option("--show <bolt>", "with --until: show this bolt's spanner status then")
+    .option("--until <times>", "with --show: play one file up to these moments, without a verdict", moments)
+    .option("--show <bolts>", "with --until: ask these bolts then", commaSeparated)
+    .option("--ask <questions>", `with --show: ${questionForms}; the first unless given`, commaSeparated)
     .option("--fail-fast", "end each run at its first violation, as fuzzing does", false)
     .option("--jobs <n>", "play so many runs at once; the output stays in order", workers, 1)
     .option("-o, --output <format>", "text, json or jsonl", format, "text")
@@ -66,16 +70,21 @@ Examples:
   vigosim run scenarios --seeds 1..100 --jobs 8 -o json > runs.json
   vigosim run scenarios/gossip/bridge.yaml --bytes --real-crypto --trace bridge.jsonl
   vigosim run scenarios/gossip/bridge.yaml --seeds 1..50 --report bridge.html
-  vigosim run scenarios/gossip/bridge.yaml --until 90s --show b3`,
+  vigosim run scenarios/gossip/bridge.yaml --until 90s --show b3
+  vigosim run scenarios/gallery/06-halted-rollout.yaml --until 40s,54s --show b1,b3 --ask "rollout status"`,
     )
     .action((paths: string[], options: RunOptions) => run(paths, options));
+}
+
+function moments(text: string, before: readonly number[] = []): number[] {
+  return [...before, ...commaSeparated(text).map(moment)];
 }
 
 async function run(paths: readonly string[], options: RunOptions): Promise<void> {
   const files = openFiles(paths, options.set);
   if (files === null) return;
   if (files.some(({ scenario }) => isLarge(scenario))) tuneEngineForFleets();
-  if (options.until !== undefined || options.show !== undefined) return showStatus(files, options);
+  if ((options.until ?? options.show ?? options.ask) !== undefined) return showAnswers(files, options);
   if (!canWriteAll([options.junit, options.trace, options.report])) return;
   const output = new RunOutput(options);
   const count = files.length * seedsOf(0, options).count;

@@ -8,6 +8,7 @@ import { join, parse } from "node:path";
 import { Option, type Command } from "commander";
 import { countText } from "../../src/adapters/wording/amount-text.ts";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
+import { required } from "../../src/core/kernel/assert.ts";
 import { softwareVersion } from "../../src/core/kernel/software-version.ts";
 import { figureNames } from "../figures/table.ts";
 import { refuse } from "../host/failures.ts";
@@ -45,8 +46,8 @@ interface SweepOptions extends ShardOptions, Omit<SweepReportOptions, "out"> {
 export function addSweep(root: Command): void {
   const command = root
     .command("sweep")
-    .description("Play a scenario over values of its settings and over seeds, and plot its figures.")
-    .argument("<file>", "a scenario file")
+    .description("Play scenarios over values of its settings and over seeds, and plot its figures.")
+    .argument("<file...>", "a scenario file, or several to compare with the first on the same seeds")
     .option("--set <name=values>", "a setting and its values, with commas between; may be repeated", overrides)
     .addOption(new Option("--seeds <a..b>", "the seeds of each point").argParser(interval).default([1, 10], "1..10"))
     .addOption(figuresOption());
@@ -71,23 +72,26 @@ Names for --set:
 A sweep has at most ${pointsMax} points and ${runsMax} runs. The same command goes on where it ended.
 Exit codes: 0 all runs passed, 1 some failed, 2 bad usage or files, 3 none failed, but runs are left.`,
     )
-    .action((file: string, options: SweepOptions) => sweep(file, options));
+    .action((files: string[], options: SweepOptions) => sweep(files, options));
 }
 
-async function sweep(file: string, options: SweepOptions): Promise<void> {
+async function sweep(paths: readonly string[], options: SweepOptions): Promise<void> {
+  const files = [...new Set(paths.map((path) => path.replace(/^\.\/(?!-)/u, "")))];
   const { seeds, bytes, strict, failOnLimitations } = options;
-  const axes = gridOf(options.set ?? [], seeds[1] - seeds[0] + 1);
+  const axes = gridOf(options.set ?? [], seeds[1] - seeds[0] + 1, files);
   if ("code" in axes) return refuse(axes);
-  const opened = openOne(file);
-  const digest = opened === null ? null : checkPoints(opened, axes);
-  if (opened === null || digest === null) {
+  const opened = files.flatMap((file) => openOne(file) ?? []);
+  const openedAt = (point: number): ScenarioFile =>
+    required(opened[Math.floor((point * opened.length) / pointCount(axes))], "each point has a file");
+  const digest = opened.length < files.length ? null : checkPoints(openedAt, axes);
+  if (digest === null) {
     process.exitCode = 2;
     return;
   }
   const [number, shards] = options.shard;
   const plan: SweepPlan = {
-    file: file.replace(/^\.\/(?!-)/u, ""),
-    scenario: opened.scenario.name,
+    file: files[0] ?? "",
+    scenario: opened.map(({ scenario }) => scenario.name).join(" beside "),
     axes,
     seeds: [...seeds],
     shards,
@@ -99,7 +103,7 @@ async function sweep(file: string, options: SweepOptions): Promise<void> {
   const out = options.out ?? ownFolder(plan);
   if (!canWrite({ out })) return;
   await runShard(newSweepShard(plan, number), out, {
-    play: (shard, stop) => playRuns(shard, opened, { ...options, stop }),
+    play: (shard, stop) => playRuns(shard, openedAt, { ...options, stop }),
     record: addRun,
     report: (shard) => reportSweep(plan, [{ ...shard, folder: out }], { ...options, out }),
   });
@@ -112,16 +116,16 @@ function openOne(path: string): ScenarioFile | null {
   if (problems.length > 0) return null;
   if (files.length === 1 && parse(files[0]?.file ?? "").base === parse(path).base) return files[0] ?? null;
   const next = `name one file, such as ${files[0]?.file ?? ""}`;
-  refuse({ code: "USAGE_INVALID", message: "A sweep plays one scenario, and this is a folder.", value: path, next });
+  refuse({ code: "USAGE_INVALID", message: "A sweep plays files, and this is a folder.", value: path, next });
   return null;
 }
 
 /** Validates the scenario of every point, and returns the digest of the plan. Null after a problem, which was printed. */
-function checkPoints(opened: ScenarioFile, axes: readonly Axis[]): string | null {
+function checkPoints(openedAt: (point: number) => ScenarioFile, axes: readonly Axis[]): string | null {
   const hash = createHash("sha256").update(readFileSync(new URL("../program.cjs", import.meta.url)));
   const warnings = new Set<string>();
   for (let point = 0; point < pointCount(axes); point++) {
-    const changed = withOverrides(opened, overridesAt(axes, point));
+    const changed = withOverrides(openedAt(point), overridesAt(axes, point));
     if ("code" in changed) refuse(changed);
     if ("code" in changed || fittingFiles([changed], [changed.file]) === null) return null;
     for (const warning of warningsOf(changed)) warnings.add(warning);
@@ -143,16 +147,20 @@ function ownFolder(plan: SweepPlan): string {
 
 function playRuns(
   shard: SweepShard,
-  { file, text = "" }: ScenarioFile,
+  openedAt: (point: number) => ScenarioFile,
   limits: ShardOptions & { readonly stop: AbortSignal },
 ): AsyncIterable<Measured> {
   const { plan, played } = shard;
   const { first, end } = runsOf(shard);
-  const common = { file, content: scenarioContent(text), mode: { ...plan.mode, realCrypto: false } };
+  const mode = { ...plan.mode, realCrypto: false };
+  const contents = new Map<string, object>();
   function* orders(): Generator<SweepOrder> {
     for (let run = first + played; run < end; run++) {
       const { point, seed } = runAt(plan, run);
-      yield { ...common, set: overridesAt(plan.axes, point), seed };
+      const { file, text = "" } = openedAt(point);
+      const content = contents.get(file) ?? scenarioContent(text);
+      contents.set(file, content);
+      yield { file, content, mode, set: overridesAt(plan.axes, point), seed };
     }
   }
   const work = {

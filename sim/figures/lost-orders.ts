@@ -2,7 +2,6 @@
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import type { AdminAnswer } from "../../src/core/protocol/admin.ts";
 import type { Signed } from "../../src/core/protocol/durable.ts";
-import { isGone } from "../invariants/facts.ts";
 import { unconfirmedBy } from "../world/confirmations.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
@@ -57,8 +56,8 @@ export class LostOrders {
 
   /** Null if no order has written anything, or no member runs that could have one. */
   list(): LostOrder[] | null {
-    const running = this.#world.processes.filter((one) => one.outline()?.phase === "member" && !isGone(one));
-    if (running.length === 0 || this.#written.size === 0) return null;
+    const hasMember = this.#world.processes.some((one) => one.outline()?.phase === "member");
+    if (!hasMember || this.#written.size === 0) return null;
     const bolts = this.#world.processes.flatMap((one) => one.bolt() ?? []);
     return [...this.#written]
       .filter(({ isAt }) => isAt !== null && !bolts.some(isAt))

@@ -13,6 +13,7 @@ import { overridden } from "../scenario/overrides.ts";
 import type { Scenario } from "../scenario/grammar.ts";
 import { loadScenario, scenarioContent, type ScenarioCheck } from "../scenario/load.ts";
 import { decodeText } from "../../src/adapters/input/text.ts";
+import { OtherFiles } from "./other-files.ts";
 import { lintRange } from "../../src/core/pattern/number-range.ts";
 
 export interface ScenarioFile {
@@ -54,16 +55,28 @@ export function openScenarios(paths: readonly string[], check?: ScenarioCheck): 
   const files: ScenarioFile[] = [];
   const problems: Problem[] = [];
   for (const file of paths.flatMap((path) => below(orShipped(path), problems))) {
-    const text = decodeText(readFileSync(file));
-    if (typeof text !== "string") {
-      problems.push(textProblem("SCENARIO_INVALID", file, text));
-      continue;
-    }
-    const loaded = loadScenario(text, file, check);
-    if (loaded.ok) files.push({ file, text, scenario: loaded.scenario, warnings: loaded.warnings });
-    else problems.push(...loaded.problems);
+    const opened = openFile(file, [], check);
+    if ("scenario" in opened) files.push(opened);
+    else problems.push(...opened);
   }
   return { files, problems };
+}
+
+/** `extending` has the files that wait for this one. If it names other files, its text becomes that of the whole. */
+function openFile(file: string, extending: readonly string[], check?: ScenarioCheck): ScenarioFile | readonly Problem[] {
+  const text = decodeText(readFileSync(file));
+  if (typeof text !== "string") return [textProblem("SCENARIO_INVALID", file, text)];
+  const chain = [...extending, file];
+  const others = new OtherFiles(chain, (base) => {
+    const problems: Problem[] = [];
+    if (readable(base, statSync(base), problems).length === 0) return problems;
+    const opened = openFile(base, chain);
+    return "scenario" in opened ? { content: scenarioContent(opened.text ?? ""), warnings: opened.warnings ?? [] } : opened;
+  });
+  const loaded = loadScenario(text, file, check, (content) => others.include(content));
+  if (!loaded.ok) return [...others.problems, ...loaded.problems];
+  const warnings = [...others.warnings, ...loaded.warnings];
+  return { file, text: others.whole === null ? text : contentText(others.whole), scenario: loaded.scenario, warnings };
 }
 
 /** The file with overrides of the form `NAME=VALUE`. Its text becomes that of what is played, for reports. */
@@ -72,12 +85,13 @@ export function withOverrides(opened: ScenarioFile, overrides: readonly string[]
   const changed = overridden(scenarioContent(opened.text ?? ""), opened.file, overrides);
   if ("code" in changed) return changed;
   // Only the file's own warnings have lines.
+  const ofOthers = opened.warnings?.filter(({ file }) => file !== opened.file) ?? [];
   const own = new Map(opened.warnings?.map((warning) => [warning.path, warning]));
   const warnings = changed.warnings.map((warning) => {
     const { line, column } = own.get(warning.path) ?? { line: 1, column: 1 };
     return { ...warning, line, column };
   });
-  return { ...opened, scenario: changed.scenario, text: contentText(changed.content), warnings };
+  return { ...opened, scenario: changed.scenario, text: contentText(changed.content), warnings: [...ofOthers, ...warnings] };
 }
 
 /** Warnings about things that are played as written, but were probably not meant. */

@@ -88,6 +88,11 @@ export interface World {
   bolts(): readonly Bolt[];
   /** The checks of `vigocli doctor` at a bolt, without those of configuration files; none while it is down. */
   doctor(bolt: string): NonNullable<Status["findings"]>;
+  /**
+   * What `vigocli QUESTION -o json` would print at a bolt now: `spanner status`, `rollout status`, `drain-status BOLT`,
+   * `envoys list` or `doctor`. Null while the bolt is down or does not answer.
+   */
+  ask(bolt: string, question: string): unknown;
   /** A machine that a step has yet to start is down and empty. */
   machine(hostname: string): Machine;
   /** All that were started, with their clones, or those that match a pattern such as `*.b1.example.com`. */

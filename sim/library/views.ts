@@ -28,6 +28,9 @@ import type { SimWorld } from "../world/world.ts";
 import { libraryAnswer } from "../scenario/spellings.ts";
 import type { Course } from "./course.ts";
 import { argument, simError, wrongCall } from "./misuse.ts";
+import { jsonLine } from "../../src/adapters/terminal/output-formats.ts";
+import { playUntil } from "../play/play.ts";
+import { answersOf, questionOf } from "../report/questions.ts";
 import { scriptOf } from "./script.ts";
 import type { Bolt, Machine, Order, Resource, Run, SimError, World } from "./surface.ts";
 
@@ -58,6 +61,15 @@ export function worldOf(course: Course): World {
     bolt: (name) => boltOf(processNamed(course, name)),
     bolts: () => world().processes.map(boltOf),
     doctor: (name) => checksOf(processNamed(course, name)).map((finding) => findingSchema.parse(finding)),
+    ask(name, words) {
+      const bolt = processNamed(course, name).name;
+      const { run } = course.playing;
+      const question = questionOf(argument("question", text, words), run);
+      if ("code" in question) throw simError(question);
+      const asked = question.sendsRequests ? playUntil(course.script.scenario, course.options, course.nowUs) : run;
+      const [answer] = answersOf(asked, [{ bolt, question }]);
+      return answer === undefined || answer.json === null ? null : (JSON.parse(jsonLine(answer.json)) as unknown);
+    },
     machine(hostname) {
       const envoy = envoyNamed(course, hostname);
       return envoy === undefined ? unstarted(hostname) : machineOf(envoy, world());

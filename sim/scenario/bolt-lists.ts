@@ -10,7 +10,7 @@ const listable: ReadonlySet<unknown> = new Set(
 );
 const boltsMax = 1_000;
 
-interface Expanded {
+export interface Expanded {
   readonly content: unknown;
   /** Translates a path in `content` to the place in what was written. */
   readonly asWritten: (path: Path) => Path;

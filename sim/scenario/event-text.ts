@@ -11,6 +11,7 @@ import { fileSetText } from "./sized-files.ts";
 export function eventText(event: ScenarioEvent): string {
   const kind = "do" in event ? event.do : event.fault;
   const texts: Readonly<Record<string, string>> = {
+    ...("when" in event && event.when && { when: JSON.stringify(event.when).replaceAll('"', "") }),
     ...("plan" in event && event.plan && { plan: planText(event.plan) }),
     ...("do" in event &&
       event.do === "publish" &&
@@ -42,7 +43,7 @@ const durationFields: ReadonlySet<string> = new Set([
 ]);
 
 function valueText(field: string, value: unknown): string {
-  if (typeof value === "number" && field === "share") return `${value / 10_000}%`;
+  if (typeof value === "number" && (field === "share" || field === "off")) return `${value / 10_000}%`;
   if (typeof value === "number" && field === "speed") return `${Number((100 * value).toPrecision(6))}%`;
   if (typeof value === "number" && durationFields.has(field)) return spanText(value);
   if (field === "harm" && Array.isArray(value)) return value.map(harmText).join(" and ");

@@ -46,7 +46,10 @@ const peers = z.strictObject({
   journal: size().prefault("64MiB").describe("How much is kept for a standby that is away."),
 });
 
+const file = z.string().min(1).max(4_096).optional();
+
 const own = z.strictObject({
+  config: file.describe("A real server.yaml, from which it takes the settings that the scenario does not give."),
   patterns: settings.patterns.optional(),
   take_rest: z.boolean().optional().describe("Whether it also takes the hostnames that no pattern matches."),
   tier1: settings.tier1.optional(),
@@ -113,6 +116,7 @@ export type ExerciseStep = (typeof exerciseSteps)[number];
 
 export const scenarioSchema = z.strictObject({
   name: z.string().min(1).max(100).describe("A short title."),
+  extends: file.describe("Another scenario file, to whose settings, steps and expectations this one adds."),
   about: z.string().max(2_000).optional().describe("Its purpose."),
   rules: z
     .array(z.string())
@@ -121,11 +125,7 @@ export const scenarioSchema = z.strictObject({
     .describe("The rules of docs/contributing/rules.md without which it fails."),
   catches: name("For contributors: the planted bug of test/support/mended-bugs.yaml with which it fails.").optional(),
   seed: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER).default(1).describe("Unless --seed is given."),
-  stacks_in: z
-    .string()
-    .min(1)
-    .max(4_096)
-    .optional()
+  stacks_in: file
     .describe("Where the folders of stacks that it publishes lie; beside its file unless given."),
   heap: size().optional().describe("Memory its run takes, when that is more than Node gives a process."),
   bytes: z.boolean().optional().describe("Always plays it as --bytes does, with every message encoded and decoded."),
@@ -159,8 +159,14 @@ export type Scenario = z.infer<typeof scenarioSchema> & { readonly folders?: Fol
 
 /** For editors: `docs/schemas/scenario.schema.json` is written from it. */
 export function scenarioJsonSchema(): object {
+  const inheriting = scenarioSchema.extend({
+    bolts: bolts.partial({ count: true }).optional(),
+    steps: scenarioSchema.shape.steps.optional(),
+  });
+  const whole = { required: ["bolts", "steps"], properties: { bolts: { type: "object", required: ["count"] } } };
   return {
-    ...schemaWithBoltLists(z.toJSONSchema(scenarioSchema, { io: "input" })),
+    ...schemaWithBoltLists(z.toJSONSchema(inheriting, { io: "input" })),
+    anyOf: [whole, { required: ["extends"] }],
     title: "A scenario of Vigo Spanner",
   };
 }

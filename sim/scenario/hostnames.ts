@@ -106,10 +106,14 @@ export function agentsOf<Agent>(run: { readonly envoys: ReadonlyMap<string, Agen
   if (named !== undefined) return [named];
   const parsed = parsePattern(pattern);
   if (!parsed.ok) return [];
-  return [...run.envoys].flatMap(([name, envoy]) => {
-    const hostname = parseHostname(name);
-    return hostname.ok && matches(parsed.value, hostname.value) ? [envoy] : [];
-  });
+  // Parsing every name would make faults of single machines slow in a large fleet.
+  const start = /^[a-z0-9-]*/u.exec(pattern)?.[0] ?? "";
+  const agents: Agent[] = [];
+  for (const [name, envoy] of run.envoys) {
+    const hostname = name.toLowerCase().includes(start) ? parseHostname(name) : null;
+    if (hostname?.ok === true && matches(parsed.value, hostname.value)) agents.push(envoy);
+  }
+  return agents;
 }
 
 /** The machine or the machines that an event is for, as it names them. */

@@ -11,12 +11,13 @@ import { boltsMax } from "../world/link-conditions.ts";
 import { checkServers, checkSums, checkTimes } from "./bounds.ts";
 import { checkCloud } from "./cloud-checks.ts";
 import { periodOf, stateOf } from "./expectations.ts";
-import type { Expectation, State } from "./expectation-forms.ts";
+import { stateSchema, type Expectation, type State } from "./expectation-forms.ts";
 import { scenarioSchema, type Scenario, type ScenarioEvent } from "./grammar.ts";
 import { Hostnames, targetOf } from "./hostnames.ts";
 import { checkLoadStates } from "./load-watch.ts";
 import { checkPairUse, checkPeers } from "./pairs.ts";
 import { stepAnswers } from "./steps.ts";
+import { neverBegan } from "./steps/step.ts";
 import { readFolders } from "./folders.ts";
 import { isLinkFault } from "./link-faults.ts";
 import { checkPolicies, policyNames } from "./policy-checks.ts";
@@ -27,7 +28,7 @@ import { unknown } from "./unknown-name.ts";
 import { checkReleases } from "./releases.ts";
 import { withSynonym } from "./synonyms.ts";
 import { inTodaysWords } from "./spellings.ts";
-import { withOneBoltEach } from "./bolt-lists.ts";
+import { withOneBoltEach, type Expanded } from "./bolt-lists.ts";
 
 export type LoadedScenario =
   | { readonly ok: true; readonly scenario: Scenario; readonly warnings: readonly Problem[] }
@@ -47,9 +48,13 @@ class TooManyProblems extends Error {}
 /** A further check for a scenario that has passed all others. */
 export type ScenarioCheck = (scenario: Scenario, complain: Complain) => void;
 
+/** Puts what other files say in place of `extends` and `config`, or complains of them. */
+export type Include = (content: unknown) => Expanded | { readonly complaints: readonly PlacedComplaint[] };
+export type PlacedComplaint = Complaint & { readonly path: Path };
+
 /** The scenario, or its problems (`SCENARIO_INVALID`). */
-export function loadScenario(text: string, file: string, check?: ScenarioCheck): LoadedScenario {
-  const { validate, asWritten } = validator();
+export function loadScenario(text: string, file: string, check?: ScenarioCheck, include?: Include): LoadedScenario {
+  const { validate, asWritten } = validator(include);
   const read = readYaml(text, { ...readingOf(file), validate });
   if (!read.ok) return { ok: false, problems: read.problems.map(withSynonym) };
   return checked(
@@ -60,11 +65,15 @@ export function loadScenario(text: string, file: string, check?: ScenarioCheck):
 }
 
 /** Validates one content. `asWritten` then leads from a path in the scenario to its place in that content. */
-function validator(): { readonly validate: typeof validateValue; readonly asWritten: (path: Path) => Path } {
+function validator(include?: Include): { readonly validate: typeof validateValue; readonly asWritten: (path: Path) => Path } {
   let expanded = withOneBoltEach(undefined);
   return {
     validate(schema, content) {
-      expanded = withOneBoltEach(inTodaysWords(content));
+      const written = inTodaysWords(content);
+      const whole = include?.(written) ?? { content: written, asWritten: (path: Path) => path };
+      if ("complaints" in whole) return { ok: false, complaints: whole.complaints.map((one) => ({ ...one, isKey: false })) };
+      const single = withOneBoltEach(whole.content);
+      expanded = { content: single.content, asWritten: (path) => whole.asWritten(single.asWritten(path)) };
       const judged = validateValue(schema, expanded.content);
       if (judged.ok) return judged;
       const complaints = judged.complaints.map((one) => ({ ...one, path: expanded.asWritten(one.path) }));
@@ -114,6 +123,7 @@ function checked(
     problems.push(...stacks.problems);
     warnings.push(...stacks.warnings);
     if (stacks.folders.size > 0) scenario = { ...scenario, folders: stacks.folders };
+    checkSelfContained(scenario, complain);
     checkServers(scenario, boltNames(scenario).slice(0, scenario.bolts.count), complain);
     checkSums(scenario, complain);
     // The work of checking names grows with the number of machines.
@@ -127,6 +137,13 @@ function checked(
   if (problems.length === 0) return { ok: true, scenario, warnings };
   // Such a hostname is the cause when later lines name machines that do not exist.
   return { ok: false, problems: [...warnings.filter(({ path }) => path.endsWith(".hostname")), ...problems] };
+}
+
+function checkSelfContained(scenario: Scenario, complain: Complain): void {
+  const message = "Only a scenario that is read from a file on disk can name another file. Use vigosim run, or loadScenario.";
+  if (scenario.extends !== undefined) complain(["extends"], { message });
+  for (const [bolt, { config }] of Object.entries(scenario.bolts.each))
+    if (config !== undefined) complain(["bolts", "each", bolt, "config"], { message });
 }
 
 /** Spells out `bolts: all` in the step `admit` and the fault `ring`, unless a server has that name. */
@@ -216,21 +233,28 @@ function checkNames(scenario: Scenario, complain: Complain, warn: Complain): voi
     if (!("do" in event && expectedToFail.has(event.id))) checkEnvoys(event, ["steps", step], hostnames, complain);
   });
   const names = { bolts: everyBoltName(scenario), policies };
-  scenario.expect.forEach((expectation, at) => {
-    // `when` is the key under which the expectation has its state: `always`, `finally`, `expect` and so on.
-    const [when, state] = Object.entries(expectation).find(([, value]) => typeof value === "object") ?? [];
-    if (when === undefined || "figure" in expectation) return;
-    checkFields(state as object, ["expect", at, when], known, firstCheckedAt(expectation), complain);
-    checkEnvoys(stateOf(expectation), ["expect", at, when], hostnames, complain);
-    checkPairUse(scenario, stateOf(expectation), ["expect", at, when], complain);
-    checkWords(stateOf(expectation), names, (field, complaint) =>
-      // The library may yet publish a policy that `holds` asks for.
-      (field === "applied" ? warn : complain)(["expect", at, when, field], complaint),
-    );
-    const choice = choiceIn(stateOf(expectation), [...known.bolts.keys()], policies);
+  const checkState = (state: State, path: Path, checkedAt: DefinedAt): void => {
+    checkFields(state, path, known, checkedAt, complain);
+    checkEnvoys(state, path, hostnames, complain);
+    checkPairUse(scenario, state, path, complain);
+    // The library may yet publish a policy that `holds` asks for.
+    checkWords(state, names, (field, one) => (field === "applied" ? warn : complain)([...path, field], one));
+    const choice = choiceIn(state, [...known.bolts.keys()], policies);
     if (choice === null) return;
     for (const name of choice.given.filter((one) => !choice.known.includes(one)))
-      complain(["expect", at, when, choice.field], unknown(choice.kind, name, choice.known));
+      complain([...path, choice.field], unknown(choice.kind, name, choice.known));
+  };
+  scenario.expect.forEach((expectation, at) => {
+    // The key under which the expectation has its state: `always`, `finally`, `expect` and so on.
+    const [key] = Object.entries(expectation).find(([, value]) => typeof value === "object") ?? [];
+    if (key !== undefined && !("figure" in expectation))
+      checkState(stateOf(expectation), ["expect", at, key], firstCheckedAt(expectation));
+  });
+  scenario.steps.forEach((step, at) => {
+    if (!("do" in step) || step.when === undefined) return;
+    const state = validateValue(stateSchema, step.when);
+    if (state.ok) checkState(state.value, ["steps", at, "when"], { at: step.at, step: Infinity });
+    else for (const one of state.complaints) complain(["steps", at, "when", ...one.path], one);
   });
 }
 
@@ -270,7 +294,7 @@ interface Choice {
 }
 
 /** The answers that a step can get besides refusal codes. The empty word stands for no answer yet. */
-const answers = [...stepAnswers, "no process", ""];
+const answers = [...stepAnswers, "no process", neverBegan, ""];
 
 /** The field of a state that has to name a bolt, a policy or an answer; null if the state has no such field. */
 function choiceIn(state: State, bolts: readonly string[], policies: readonly string[]): Choice | null {

@@ -78,6 +78,8 @@ export function playStep(step: Step, operator: Operator): void {
 
 /** Why real processes cannot play this step; undefined when they can. */
 export function whyNotReal(step: Step): string | undefined {
+  if (step.when !== undefined) return "Only the simulator plays when.";
+  if ("off" in step && step.off !== undefined) return "Only the simulator plays off; use agent-crash.";
   if ("harm" in step && step.harm !== undefined) return "Only simulated machines suffer harm; use resource-fails.";
   if ("site" in step && step.site !== undefined)
     return "Real machines have no site. Add an idle server to bolts.also, and write beside with its name in place of site.";

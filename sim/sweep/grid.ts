@@ -11,9 +11,12 @@ export const runsMax = 100_000;
 export const axisSchema = z.object({ name: z.string(), values: z.array(z.string()).min(1) });
 export type Axis = z.infer<typeof axisSchema>;
 
+/** Several files are the values of the first axis, which has this name. */
+export const fileAxis = "file";
+
 /** The axes of `NAME=VALUE,VALUE,...`, unless they make too large a grid with so many seeds. */
-export function gridOf(given: readonly string[], seeds: number): Axis[] | Refusal {
-  const axes: Axis[] = [];
+export function gridOf(given: readonly string[], seeds: number, files: readonly string[] = []): Axis[] | Refusal {
+  const axes: Axis[] = files.length > 1 ? [{ name: fileAxis, values: [...files] }] : [];
   for (const text of given) {
     const [name, list] = required(sidesOf(text), "an override has a name and a value");
     const axis = axisOf(name, list);
@@ -34,6 +37,7 @@ function tooLarge(size: string, next: string): Refusal {
 function axisOf(name: string, list: string): Axis | Refusal {
   const invalid = (message: string, next: string): Refusal => ({ code: "SETTING_INVALID", message, next });
   if (name === "seed") return invalid("The seeds of a sweep are not a setting.", "write --seeds A..B");
+  if (name === fileAxis) return invalid("The files of a sweep are not a setting.", "name them after vigosim sweep");
   const values: string[] = [];
   for (const item of itemsOf(list)) {
     const [first, last] = /^(\d+)\.\.(\d+)$/u.exec(item)?.slice(1).map(Number) ?? [];
@@ -81,5 +85,13 @@ export function settingsAt(axes: readonly Axis[], point: number): (readonly [str
 
 /** The same, as `vigosim run --set` takes them. */
 export function overridesAt(axes: readonly Axis[], point: number): string[] {
-  return settingsAt(axes, point).map((sides) => sides.join("="));
+  return settingsAt(axes, point).flatMap((sides) => (sides[0] === fileAxis ? [] : sides.join("=")));
+}
+
+export function filesOf({ file, axes }: { readonly file: string; readonly axes: readonly Axis[] }): readonly string[] {
+  return axes.find(({ name }) => name === fileAxis)?.values ?? [file];
+}
+
+export function fileAt({ file, axes }: { readonly file: string; readonly axes: readonly Axis[] }, point: number): string {
+  return new Map(settingsAt(axes, point)).get(fileAxis) ?? file;
 }

@@ -6,7 +6,7 @@ import { append } from "../../src/core/kernel/collections.ts";
 import { overRuns } from "../figures/figures.ts";
 import { figureNames, figureTable, type FigureName, type FigureUnit, type FigureValue } from "../figures/table.ts";
 import { repeatCommand } from "../report/verdict-text.ts";
-import { overridesAt, pointCount, settingsAt, type Axis } from "./grid.ts";
+import { fileAt, filesOf, overridesAt, pointCount, settingsAt, type Axis } from "./grid.ts";
 import { caveatKey, runAt, runsOf, sweepCommandOf, type SweepPlan, type SweepShard, type SweptRun } from "./shard.ts";
 
 /** One figure over the seeds of one point. */
@@ -19,6 +19,8 @@ export interface Statistic {
   readonly worst_seed: number;
   readonly replay: string;
   readonly caveat?: string;
+  /** Its value less that of the first file with the same settings, over the seeds that give both a number. */
+  readonly difference?: { readonly seeds: number; readonly median: number; readonly least: number; readonly most: number };
 }
 
 /** The number of seeds that have something in common, and the command that replays the first. */
@@ -90,9 +92,7 @@ export function resultsOf(
 ): SweepResults {
   const byPoint = new Map<number, PlacedRun[]>();
   for (const run of placedRuns(shards)) append(byPoint, run.point, run);
-  const points = Array.from({ length: pointCount(plan.axes) }, (_, at) =>
-    pointOf(plan, shards, at, byPoint.get(at) ?? []),
-  );
+  const points = Array.from({ length: pointCount(plan.axes) }, (_, at) => pointOf(plan, shards, at, byPoint));
   const sumOf = (count: (point: Point) => number | undefined): number =>
     points.reduce((sum, point) => sum + (count(point) ?? 0), 0);
   const unfinished = shards.map((shard) => {
@@ -119,9 +119,12 @@ export function resultsOf(
   };
 }
 
-function pointOf(plan: SweepPlan, shards: readonly SweepShard[], point: number, runs: readonly PlacedRun[]): Point {
+function pointOf(plan: SweepPlan, shards: readonly SweepShard[], point: number, byPoint: ReadonlyMap<number, readonly PlacedRun[]>): Point {
+  const runs = byPoint.get(point) ?? [];
+  const first = point % (pointCount(plan.axes) / filesOf(plan).length);
+  const paired = new Map(first === point ? [] : byPoint.get(first)?.map((run) => [run.seed, run]));
   const mode = { ...plan.mode, realCrypto: false, set: overridesAt(plan.axes, point) };
-  const replayOf = (seed: number): string => repeatCommand({ file: plan.file, seed }, mode);
+  const replayOf = (seed: number): string => repeatCommand({ file: fileAt(plan, point), seed }, mode);
   const some = (isMeant: (run: PlacedRun) => boolean): SomeSeeds | null => {
     const meant = runs.filter(isMeant);
     return meant[0] === undefined ? null : { seeds: meant.length, replay: replayOf(meant[0].seed) };
@@ -133,10 +136,11 @@ function pointOf(plan: SweepPlan, shards: readonly SweepShard[], point: number, 
     const statistic = statisticOf(runs, (run) => valueIn(run, plan, name));
     if (statistic === null) return [];
     const caveat = firstText("caveats", caveatKey(point, name));
+    const difference = differenceOf(runs, paired, (run) => valueIn(run, plan, name));
     return [
       [
         name,
-        { ...statistic, replay: replayOf(statistic.worst_seed), ...(caveat !== undefined && { caveat }) },
+        { ...statistic, replay: replayOf(statistic.worst_seed), ...(caveat !== undefined && { caveat }), ...(difference && { difference }) },
       ] as const,
     ];
   });
@@ -155,6 +159,21 @@ function pointOf(plan: SweepPlan, shards: readonly SweepShard[], point: number, 
     }),
     figures: Object.fromEntries(figures),
   };
+}
+
+function differenceOf(
+  runs: readonly PlacedRun[],
+  bySeed: ReadonlyMap<number, PlacedRun>,
+  read: (run: PlacedRun) => FigureValue,
+): Statistic["difference"] {
+  const differences = runs.flatMap((run) => {
+    const other = bySeed.get(run.seed);
+    const [value, first] = [read(run), other && read(other)];
+    return typeof value === "number" && typeof first === "number" ? Number((value - first).toFixed(4)) : [];
+  });
+  const found = overRuns(differences, (one) => one);
+  if (found === null) return undefined;
+  return { seeds: differences.length, median: found.median, least: found.runs.at(-1) ?? 0, most: found.worst };
 }
 
 /** Among seeds with the same worst value, one that failed has more to show. */

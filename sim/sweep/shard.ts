@@ -7,13 +7,13 @@ import { quoted } from "../../src/core/kernel/text.ts";
 import { partOf, shardFields, shardsMax } from "../campaign/shard.ts";
 import { figureNames, figureTable, type FigureKind } from "../figures/table.ts";
 import { modeFlags, type RunReport } from "../report/verdict-text.ts";
-import { axisSchema, pointCount, pointsMax, runsMax } from "./grid.ts";
+import { axisSchema, fileAxis, filesOf, pointCount, pointsMax, runsMax } from "./grid.ts";
 
 const count = z.int().min(0);
 
 /** What all shards of a sweep have in common. */
 const planSchema = z.object({
-  /** As it was typed. */
+  /** As it was typed; the first of several. */
   file: z.string(),
   scenario: z.string(),
   axes: z.array(axisSchema),
@@ -146,11 +146,11 @@ export function addRun(shard: SweepShard, { run, violation, caveats, headlines }
 
 /** The command that plays this shard, without `--out`. */
 export function sweepCommandOf({ plan, shard }: Pick<SweepShard, "plan" | "shard">): string {
-  const { file, axes, seeds, shards, mode } = plan;
+  const { axes, seeds, shards, mode } = plan;
   return (
     [
-      `vigosim sweep ${quoted(file)}`,
-      ...axes.map(({ name, values }) => `--set ${quoted(`${name}=${values.join(",")}`)}`),
+      `vigosim sweep ${filesOf(plan).map((file) => quoted(file)).join(" ")}`,
+      ...axes.filter(({ name }) => name !== fileAxis).map(({ name, values }) => `--set ${quoted(`${name}=${values.join(",")}`)}`),
       `--seeds ${seeds.join("..")}`,
       ...(shards > 1 ? [`--shard ${shard}/${shards}`] : []),
     ].join(" ") + modeFlags(mode)

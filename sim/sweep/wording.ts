@@ -54,16 +54,32 @@ export function columnsOf({ axes, points }: SweepResults, shown: readonly Figure
     ...axes.map(({ name }) => ({ name, of: ({ set }: Point) => set[name] ?? "" })),
     { name: "seeds", of: ({ seeds }) => String(seeds) },
     ...troubles.map((name) => ({ name, of: (point: Point) => String(point[name]?.seeds ?? 0) })),
-    ...shown.map((name) => ({
-      name,
-      of: (point: Point) => {
-        const one = point.figures[name];
-        if (one === undefined) return "-";
-        const { unit } = figureTable[name];
-        return `${figureText(one.median, unit)} (${figureText(one.worst, unit)})${one.caveat === undefined ? "" : " *"}`;
-      },
-    })),
+    ...shown.flatMap((name) => [
+      { name, of: (point: Point) => statisticText(point, name) },
+      ...(hasDifferences(points, name) ? [{ name: "difference", of: (point: Point) => differenceText(point, name) }] : []),
+    ]),
   ];
+}
+
+function statisticText({ figures }: Point, name: FigureName): string {
+  const one = figures[name];
+  if (one === undefined) return "-";
+  const { unit } = figureTable[name];
+  return `${figureText(one.median, unit)} (${figureText(one.worst, unit)})${one.caveat === undefined ? "" : " *"}`;
+}
+
+function hasDifferences(points: readonly Point[], name: FigureName): boolean {
+  return points.some(({ figures }) => figures[name]?.difference !== undefined);
+}
+
+/** `-49 s (-52 s to -40 s)` */
+function differenceText({ figures, seeds }: Point, name: FigureName): string {
+  const difference = figures[name]?.difference;
+  if (difference === undefined) return "-";
+  const signed = (value: number): string =>
+    value === 0 ? "0" : `${value < 0 ? "-" : "+"}${figureText(Math.abs(value), figureTable[name].unit)}`;
+  const some = difference.seeds < seeds ? `, ${countText(difference.seeds, "seed")}` : "";
+  return `${signed(difference.median)} (${signed(difference.least)} to ${signed(difference.most)}${some})`;
 }
 
 export function totalsText({ points, runs, failed, unconverged }: SweepResults): string {
@@ -128,6 +144,9 @@ export function generalNotes({ points }: SweepResults, shown: readonly FigureNam
       points.flatMap(({ apart }) => apart ?? []),
       (runs) => `${runs} ended with bolts cut off from each other. No write is awaited across a cut.`,
     ),
+    ...(shown.some((name) => hasDifferences(points, name))
+      ? [{ text: "A difference is that to the first file on the same seed: its median, and its range in parentheses." }]
+      : []),
     ...[...caveats].map((caveat) => ({ text: `* ${caveat}` })),
   ];
 }

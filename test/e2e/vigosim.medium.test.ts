@@ -58,7 +58,7 @@ test("SM-6 a violation: exit 1, the reason, a JUnit report; what proves nothing 
   const xml = readFileSync(junit, "utf8");
   expect(xml).toContain('<testsuite name="wrong &amp; &lt;odd&gt;" tests="1" failures="1" errors="0"');
   // Jenkins reads only the first failure of a case, and GitLab only its text.
-  const [failure, ...more] = xml.match(/(?<=<failure [^>]*>)[^<]*/gu) ?? [];
+  const [failure = "", ...more] = xml.match(/(?<=<failure [^>]*>)[^<]*/gu) ?? [];
   expect(more).toEqual([]);
   expect(failure.match(/does not hold at the end/gu)).toHaveLength(2);
   expect(failure).toContain(`again: vigosim run ${file} --seed 1`);

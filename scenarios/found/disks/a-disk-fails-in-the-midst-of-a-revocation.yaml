@@ -3,6 +3,7 @@ about: The revocation is on disk and waits for the standby when the next write f
 seed: 34050
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true, peers: {standby: b2, sync: one, journal: 2KiB}}, b2: {standalone: true}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

@@ -4,6 +4,7 @@ about: The peer drops that report, so the bolt repeats it once the peer has spok
 seed: 124000258
 bolts: {count: 4, tier1: 5s, tier2: 10s, checkin: 10s, tiny: [roster-page, fleet-page, copy-page, envoy-page, exchanges], each: {b1: {standalone: false, peers: {standby: b2, sync: none, journal: 2KiB}}, b2: {standalone: false}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

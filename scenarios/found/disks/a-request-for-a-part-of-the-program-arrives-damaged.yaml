@@ -4,6 +4,7 @@ about: The bolt has the agent ask again, which is no refusal of its upgrade.
 seed: 127000116
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 20s, each: {}}
 settle: 3m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -5,6 +5,7 @@ about: >-
 seed: 140000275
 bolts: {count: 3, tier1: 2s, tier2: 1m, checkin: 10s}
 settle: 2m26s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

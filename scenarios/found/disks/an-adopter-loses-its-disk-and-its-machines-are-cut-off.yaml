@@ -4,6 +4,7 @@ about: The adopter has only grants again. envoys expected lists the machines as 
 seed: 122001394
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b3], by: b1}

@@ -3,6 +3,7 @@ about: The key was enrolled in time. The machine hears so only after the token h
 seed: 99000123
 bolts: {count: 2, tier1: 8s, tier2: 1m, checkin: 10s, each: {}}
 settle: 3m14s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

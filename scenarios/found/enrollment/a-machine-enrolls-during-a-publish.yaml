@@ -3,6 +3,7 @@ about: The answer need not count a machine that enrolls while the bolts are aske
 seed: 105000014
 bolts: {count: 20, tier1: 15s, tier2: 60s, checkin: 45s, tiny: [fleet-page, reconciliation-page, whole-fleet, exchanges]}
 settle: 6m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5, b6, b7, b8, b9, b10, b11, b12, b13, b14, b15, b16, b17, b18, b19, b20], by: b1}

@@ -2,6 +2,7 @@ name: a machine is replaced after it has enrolled twice
 about: Only its second token gets the use back.
 settle: 90s
 bolts: {count: 3, tier1: 5s, checkin: 10s}
+allow_refusals: true
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -2,6 +2,7 @@ name: a token is spent at a standby before the primary returns
 about: It stays spent at the primary.
 settle: 90s
 bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b1: {standalone: true, peers: {standby: b2, sync: one}}, b2: {standalone: true}}}
+allow_refusals: true
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}

@@ -5,6 +5,7 @@ seed: 99204696
 network: {latency: 50us..100us}
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {nodes: 3, license_mode: local}, b2: {nodes: 12, license_mode: aggregate}, b3: {nodes: 2, license_mode: local}, b4: {nodes: 3, license_mode: aggregate, license_ends: 1m22s806ms}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -3,6 +3,7 @@ about: The record is on disk although the agent got STORAGE_UNCERTAIN. The agent
 seed: 99205644
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 15s, each: {}}
 settle: 3m10s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -5,6 +5,7 @@ about: >-
 seed: 8
 bolts: {count: 6, tier1: 5s, tier2: 300s, checkin: 10s, each: {}}
 settle: 5m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -3,6 +3,7 @@ about: It is in the fleet already, so it needs no license and spends no use of t
 seed: 50166
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {nodes: 20, license_mode: aggregate}, b2: {nodes: 2, license_mode: local}, b3: {nodes: 3, license_mode: aggregate, license_ends: 1m18s861ms}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -4,6 +4,7 @@ seed: 34817
 network: {latency: 10ms..60ms}
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {nodes: 12, license_mode: aggregate, standalone: false, peers: {standby: b2, sync: one, journal: 2KiB}}, b2: {nodes: 4, license_mode: local, license_ends: 2m768ms, standalone: false}, b3: {nodes: 10, license_mode: aggregate}, b4: {nodes: 4, license_mode: aggregate}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

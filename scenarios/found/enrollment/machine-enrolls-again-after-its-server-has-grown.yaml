@@ -5,6 +5,7 @@ catches: assignment-outlives-its-spanner
 seed: 99200536
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
   - {at: 1m15s483ms, do: grow, bolt: b1}

@@ -4,6 +4,7 @@ seed: 136
 network: {between: 40ms..150ms}
 bolts: {count: 5, tier1: 5s, tier2: 10s, checkin: 10s, multicast: false, each: {b1: {segment: far, nodes: 2, license_mode: local, license_ends: 1m22s574ms}, b5: {segment: far, nodes: 20, license_mode: local}, b2: {nodes: 20, license_mode: local}, b3: {nodes: 12, license_mode: local, license_ends: 1m917ms}, b4: {nodes: 2, license_mode: local, license_ends: 1m27s82ms}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}

@@ -2,6 +2,7 @@ name: a token is made, and another revoked, as the disk fills
 about: Both orders are refused. The list then shows neither the new token nor the revocation.
 seed: 1
 bolts: {count: 2, tier1: 30s}
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}

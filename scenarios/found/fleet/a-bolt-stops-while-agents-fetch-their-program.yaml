@@ -3,6 +3,7 @@ about: A bolt that is stopping answers BUSY, also to an agent in the midst of an
 seed: 98000184
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 30s, do: enroll, on: b1, envoys: 7, hostname: "web{n}.b1.example.com"}
   - {at: 45s, do: install-servers, bolts: [b1], version: 0.10.0}

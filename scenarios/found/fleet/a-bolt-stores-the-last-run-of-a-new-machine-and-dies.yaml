@@ -4,6 +4,7 @@ about: It never acknowledges that run, and still shows the right state.
 seed: 124000233
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 15s, each: {}}
 settle: 3m10s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -3,6 +3,7 @@ about: A bolt restarts while machines are on their way to it. It counts them in 
 seed: 115001015
 bolts: {count: 2, tier1: 30s, tier2: 1m, checkin: 10s, tiny: [fleet-page, copy-page, whole-fleet, fleet-commit, exchanges], costs: {connection: 83333us, checkin: 53571us, report: 3571us, enrollment: 53571us, adoption: 17857us, catalog: 3571us}, each: {b1: {standalone: false, peers: {standby: b2, sync: none, journal: 2KiB}}, b2: {standalone: false}}}
 settle: 6m10s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

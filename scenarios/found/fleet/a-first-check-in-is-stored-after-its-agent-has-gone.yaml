@@ -4,6 +4,7 @@ seed: 127008615
 network: {latency: 50us..100us, between: 40ms..150ms}
 bolts: {count: 6, tier1: 30s, tier2: 30s, checkin: 10s, each: {b2: {segment: far, standalone: false}, b4: {segment: far}, b6: {segment: far}, b1: {standalone: false, peers: {standby: b2, sync: one, journal: 2KiB}}}, costs: {connection: 460526us, checkin: 13157us, report: 2631us, enrollment: 39473us, adoption: 39473us, catalog: 13157us}}
 settle: 6m10s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -4,6 +4,7 @@ about: The minter has lost its disk, so the join is repeated to the end. The las
 seed: 122000763
 bolts: {count: 7, tier1: 30s, tier2: 30s, checkin: 60s, each: {b6: {tier2: 7s}}, multicast: false}
 settle: 9m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

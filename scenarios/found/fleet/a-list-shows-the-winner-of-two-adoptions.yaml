@@ -4,6 +4,7 @@ about: The restored agent is at the other adopter, which has yet to hear that it
 seed: 119009574
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -4,6 +4,7 @@ catches: returned-machine-keeps-its-placement
 seed: 99201754
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s, each: {b3: {accept: [b2]}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

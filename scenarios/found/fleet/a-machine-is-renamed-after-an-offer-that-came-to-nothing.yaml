@@ -3,6 +3,7 @@ about: The bolt that took the offer does not get it listed under its old hostnam
 seed: 128001195
 bolts: {count: 5, tier1: 3s, tier2: 30s, checkin: 10s, each: {b1: {standalone: false, peers: {standby: b2, sync: none, journal: 64MiB}}, b2: {standalone: false}}}
 settle: 2m34s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

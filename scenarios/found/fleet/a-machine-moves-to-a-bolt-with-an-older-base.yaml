@@ -3,6 +3,7 @@ about: The new bolt does not accept the base that the machine has, and the machi
 seed: 110000806
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 5s, each: {b4: {accept: [b3]}}}
 settle: 2m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}

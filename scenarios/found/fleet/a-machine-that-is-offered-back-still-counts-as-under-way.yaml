@@ -3,6 +3,7 @@ about: A machine that is off is handed over, and then offered back with a lost r
 seed: 113000371
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {drift: 10000}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

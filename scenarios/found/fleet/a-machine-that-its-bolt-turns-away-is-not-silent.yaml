@@ -3,6 +3,7 @@ about: A bolt that has just started tells agents to wait until it has caught up.
 seed: 115001177
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 5s, each: {}}
 settle: 2m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}

@@ -2,6 +2,7 @@ name: a move breaks off
 about: The target has promised, and its answer is lost. A promise alone gives no row, so the machine stays listed at its bolt.
 bolts: {count: 2, tier1: 5s, checkin: 5s}
 settle: 1m
+allow_refusals: true
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

@@ -3,6 +3,7 @@ about: The machine is not yet in the copy of the fleet of the bolt that is remov
 seed: 770352
 bolts: {count: 4, tier1: 30s, tier2: 1m, checkin: 10s, each: {b1: {standalone: false, peers: {standby: b2, sync: none, journal: 2KiB}}, b2: {standalone: false}}}
 settle: 6m10s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -5,6 +5,7 @@ about: >-
 seed: 147001247
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 10s, each: {b4: {tier1: 12s}}}
 settle: 3m46s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -4,6 +4,7 @@ catches: past-fleet-is-sought-for-ever
 seed: 780000229
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s, stale_after: 40s, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -3,6 +3,7 @@ about: The agents crash before they note an acknowledgement, and come back when 
 seed: 107005281
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 30s, do: enroll, on: b1, envoys: 5, hostname: "web{n}.b1.example.com", dry_run: first}
   - {at: 1m57s238ms, fault: agent-crash-at-write, envoys: "*", until: 3m15s118ms, number: 2, moment: before}

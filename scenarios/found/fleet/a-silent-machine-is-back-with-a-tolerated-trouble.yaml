@@ -3,6 +3,7 @@ about: The halt for its silence ends.
 seed: 127006237
 bolts: {count: 2, tier1: 30s, tier2: 60s, checkin: 5s, each: {b1: {tier2: 7s, stale_after: 180s}}, tiny: [envoy-page, exchanges]}
 settle: 5m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

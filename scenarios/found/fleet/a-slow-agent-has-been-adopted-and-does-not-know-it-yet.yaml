@@ -3,6 +3,7 @@ about: The reply of the adopting bolt comes too late. The drain of the bolt that
 seed: 117001915
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, costs: {connection: 673076us, checkin: 19230us, report: 3846us, enrollment: 19230us, adoption: 57692us, catalog: 3846us}, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

@@ -4,6 +4,7 @@ seed: 117001235
 network: {latency: 50us..100us}
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 10s, costs: {connection: 264705us, checkin: 22058us, report: 22058us, enrollment: 22058us, adoption: 22058us, catalog: 22058us}, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}

@@ -4,6 +4,7 @@ about: Adopted machines check in between the count and its answer.
 seed: 122011415
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 15s, costs: {connection: 882352us, checkin: 66176us, report: 22058us, enrollment: 22058us, adoption: 22058us, catalog: 4411us}, each: {b1: {standalone: true, peers: {standby: b2, sync: one, journal: 2KiB}}, b2: {standalone: true}}}
 settle: 3m10s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: invite, on: b1, as: for-b2}

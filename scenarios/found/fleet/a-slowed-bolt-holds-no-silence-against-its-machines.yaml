@@ -4,6 +4,7 @@ seed: 99000875
 network: {latency: 50us..100us}
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 20s, costs: {connection: 1309523us, checkin: 107142us, report: 35714us, enrollment: 107142us, adoption: 35714us, catalog: 7142us}, each: {}}
 settle: 3m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

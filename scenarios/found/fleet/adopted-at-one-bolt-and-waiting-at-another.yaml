@@ -3,6 +3,7 @@ about: Another key has its hostname there. Once it is served, no bolt lists it a
 seed: 35164
 bolts: {count: 4, tier1: 10s, tier2: 10s, checkin: 4s, stale_after: 60s, each: {}}
 settle: 3m6s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

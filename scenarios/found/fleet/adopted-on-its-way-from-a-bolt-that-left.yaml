@@ -3,6 +3,7 @@ about: A third bolt adopts machines that a bolt handed over before it left. List
 seed: 32936
 bolts: {count: 4, tier1: 5s, tier2: 30s, checkin: 10s, tiny: [policy-page, copy-page, whole-fleet, fleet-commit], each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

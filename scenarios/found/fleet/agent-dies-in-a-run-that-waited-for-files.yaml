@@ -3,6 +3,7 @@ about: A run fetches its source files for ten seconds, and the agent dies before
 seed: 34491
 bolts: {count: 4, tier1: 5s, tier2: 60s, checkin: 10s, multicast: false, each: {b1: {standalone: true}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
   - {at: 1m45s61ms, do: invite, on: b1, as: queued-105061}

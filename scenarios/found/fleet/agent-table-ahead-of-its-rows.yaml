@@ -4,6 +4,7 @@ seed: 11
 network: {latency: 10ms..60ms}
 bolts: {count: 5, tier1: 5s, tier2: 30s, checkin: 20s, tiny: [fleet-page, copy-page, reconciliation-page, envoy-page, whole-fleet, exchanges], each: {}}
 settle: 3m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}

@@ -2,6 +2,7 @@ name: an agent that knows none of the members that are left
 about: A random scenario in which the bolts are right, although an oracle could easily hold it against them.
 seed: 87008756
 bolts: {count: 6, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
+allow_refusals: true
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: [b2, b3, b4, b5], by: b1}

@@ -4,6 +4,7 @@ seed: 99203355
 bytes: true
 bolts: {count: 3, tier1: 5s, tier2: 300s, checkin: 20s, each: {b1: {drift: 500}, b2: {clock: -40000ms}, b3: {drift: -10000}}, costs: {connection: 670731us, checkin: 73170us, report: 73170us, enrollment: 24390us, adoption: 73170us, catalog: 73170us}}
 settle: 3m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -5,6 +5,7 @@ seed: 122006646
 network: {between: 40ms..150ms}
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 4s, multicast: false, each: {b2: {segment: far, drift: 10000}, b3: {segment: far}, b4: {segment: far, drift: 10000}, b5: {segment: far}, b1: {drift: -500}}}
 settle: 2m26s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}

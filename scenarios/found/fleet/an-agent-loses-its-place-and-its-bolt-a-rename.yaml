@@ -3,6 +3,7 @@ about: The machine enrolls again under the hostname that the restored bolt knows
 seed: 127004416
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 30s, do: enroll, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
   - {at: 36s958ms, fault: keep-image, bolt: b1, as: backup-b1-103516}

@@ -3,6 +3,7 @@ about: It never takes the answer of the bolt that stands in, which forgets it on
 seed: 780000496
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

@@ -3,6 +3,7 @@ about: It has not heard of the arrival, and must not call the row that the targe
 seed: 56017
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b2: {tier2: 7s}}}
 settle: 1m
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

@@ -4,6 +4,7 @@ seed: 51045
 network: {latency: 10ms..60ms}
 bolts: {count: 2, tier1: 3s, tier2: 10s, checkin: 20s, tiny: [fleet-commit], each: {b1: {standalone: false, peers: {standby: b2, sync: one, journal: 2KiB}}, b2: {standalone: false}}}
 settle: 3m14s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

@@ -3,6 +3,7 @@ about: They are off, and still name their first bolt. That bolt is not drained u
 seed: 31904
 bolts: {count: 6, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -4,6 +4,7 @@ about: All have the longer time to come back, also those that were told a shorte
 seed: 124000191
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 45s, each: {b1: {standalone: true}}}
 settle: 5m10s
+allow_refusals: true
 steps:
   - {at: 30s, do: enroll, on: b1, envoys: 300, hostname: "web{n}.b1.example.com"}
   - {at: 1m, fault: agent-crash, envoys: "*", until: 1m34s}

@@ -3,6 +3,7 @@ about: Its disk has filled up, which the dry run before the order could not know
 seed: 32521
 bolts: {count: 2, tier1: 5s, tier2: 10s, checkin: 10s, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

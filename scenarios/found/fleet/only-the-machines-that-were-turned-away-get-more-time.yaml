@@ -5,6 +5,7 @@ seed: 117000870
 network: {latency: 10ms..60ms, between: 5ms..10ms}
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 4s, each: {b1: {standalone: false, peers: {standby: b2, sync: none, journal: 2KiB}}, b2: {standalone: false, peers: {standby: b1, sync: one, journal: 2KiB}}}}
 settle: 2m26s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

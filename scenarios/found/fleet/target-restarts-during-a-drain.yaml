@@ -3,6 +3,7 @@ about: Its copy of the source is older than the drain, and it lists the machine 
 seed: 51356
 bolts: {count: 4, tier1: 5s, tier2: 30s, checkin: 10s, each: {b1: {stale_after: 10s, segment: far}}}
 settle: 1m
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -3,6 +3,7 @@ about: The adopter has lost its disk, so nobody can prove the move to the former
 seed: 32090
 bolts: {count: 2, tier1: 10s, tier2: 1m, checkin: 10s, each: {}}
 settle: 3m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

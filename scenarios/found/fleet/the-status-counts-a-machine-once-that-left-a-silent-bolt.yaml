@@ -3,6 +3,7 @@ about: A bolt hands a machine over and falls silent before its peers have copied
 seed: 116000046
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 10s}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -4,6 +4,7 @@ about: It does not accept the end of its own freeze from that bolt, and the answ
 seed: 124000164
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 8s, each: {b2: {accept: [b1]}}}
 settle: 2m42s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -4,6 +4,7 @@ about: The machine is off by the time the bolt has restarted, which the manual a
 seed: 122006217
 bolts: {count: 2, tier1: 5s, tier2: 10s, checkin: 5s, tiny: [fleet-page, policy-page, copy-page, envoy-page, exchanges], each: {}}
 settle: 2m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

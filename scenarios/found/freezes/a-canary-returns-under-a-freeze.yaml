@@ -4,6 +4,7 @@ seed: 128021021
 network: {latency: 1ms..20ms, between: 40ms..150ms}
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 8s, each: {}}
 settle: 2m42s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

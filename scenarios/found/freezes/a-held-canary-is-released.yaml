@@ -4,6 +4,7 @@ seed: 127002637
 network: {between: 40ms..150ms}
 bolts: {count: 4, tier1: 3s, tier2: 60s, checkin: 8s, each: {b1: {tier1: 2s}, b2: {tier2: 7s}, b4: {segment: far}}, stale_after: 30s}
 settle: 2m26s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

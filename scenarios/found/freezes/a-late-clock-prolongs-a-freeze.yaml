@@ -3,6 +3,7 @@ about: The freeze has ended at all bolts but that of the canary.
 seed: 107001917
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 10s, each: {b4: {clock: -600000ms}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}

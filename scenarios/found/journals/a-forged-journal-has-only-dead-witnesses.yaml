@@ -3,6 +3,7 @@ about: Both witnesses were declared dead and are out of reach, so audit verify c
 seed: 116001204
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -3,6 +3,7 @@ about: An audit of a peer whose last heartbeat is out of date is no failure, and
 seed: 125004393
 bolts: {count: 3, tier1: 30s, tier2: 1m, checkin: 10s, each: {b2: {tier2: 7s, multicast: false}}}
 settle: 6m10s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -3,6 +3,7 @@ about: b4 succeeds b1, takes its name and leaves. An order that names b1 may the
 seed: 88
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 4s}
 settle: 2m26s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -3,6 +3,7 @@ about: The server stores that time. Once its clock is set, the check `time` says
 seed: 92200279
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {tier2: 7s}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

@@ -4,6 +4,7 @@ about: >-
   enrolling machines by the license that it has.
 bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b1: {nodes: 20, license_mode: aggregate}}}
 settle: 1m
+allow_refusals: true
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}

@@ -4,6 +4,7 @@ seed: 4511
 bytes: true
 bolts: {count: 4, tier1: 3s, tier2: 60s, checkin: 60s, multicast: false, tiny: [roster-page, fleet-page, policy-page, reconciliation-page, envoy-page, whole-fleet, exchanges], each: {b1: {nodes: 3, license_mode: local}, b2: {nodes: 2, license_mode: local}, b3: {nodes: 12, license_mode: aggregate}, b4: {nodes: 3, license_mode: local}}}
 settle: 5m54s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

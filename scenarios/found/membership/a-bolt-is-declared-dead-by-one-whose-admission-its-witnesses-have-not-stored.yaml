@@ -5,6 +5,7 @@ seed: 135000353
 network: {between: 5ms..10ms}
 bolts: {count: 6, tier1: 5s, tier2: 10s, checkin: 5s, stale_after: 20s, each: {b1: {segment: far, standalone: false, peers: {standby: b2, sync: one, journal: 2KiB}}, b2: {segment: far, standalone: false}, b4: {segment: far}, b6: {segment: far}}, tiny: [roster-page, policy-page, reconciliation-page, whole-fleet, fleet-commit, reports]}
 settle: 2m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -4,6 +4,7 @@ about: No stream comes of that, so the removed bolt does not take itself for a m
 seed: 122012840
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s, each: {b2: {stale_after: 60s}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b3], by: b1}

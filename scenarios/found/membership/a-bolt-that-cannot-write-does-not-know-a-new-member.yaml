@@ -4,6 +4,7 @@ about: It has a link to the member, but could not store its admission, so its au
 seed: 122004716
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

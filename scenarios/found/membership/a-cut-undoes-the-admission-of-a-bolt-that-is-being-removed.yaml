@@ -4,6 +4,7 @@ about: The bolt is on no member list by the time its removal is to be written, s
 seed: 122015860
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -3,6 +3,7 @@ about: A bolt that has left knows a start of another bolt which that one has for
 seed: 1896
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 10s, each: {b2: {segment: far}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b4], by: b1}

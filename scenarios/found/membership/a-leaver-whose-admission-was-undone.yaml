@@ -1,6 +1,7 @@
 name: a leaver whose admission was undone
 about: A bolt leaves while a cut that undoes its admission is on its way to it. A new one would make its leaving count again, so it is refused before an invite is spent.
 bolts: {count: 6, tier1: 5s}
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

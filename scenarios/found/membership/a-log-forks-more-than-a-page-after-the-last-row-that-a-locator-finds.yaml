@@ -5,6 +5,7 @@ about: >-
 seed: 135000500
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, tiny: [roster-page, fleet-page, reconciliation-page, envoy-page, exchanges, reports], each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

@@ -5,6 +5,7 @@ catches: removed-machine-is-still-expected
 seed: 122013784
 bolts: {count: 6, tier1: 5s, tier2: 1m, checkin: 10s, multicast: false, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

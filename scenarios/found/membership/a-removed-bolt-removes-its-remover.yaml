@@ -3,6 +3,7 @@ about: The recovery key undoes its removal, but without multicast no other bolt 
 seed: 31764
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 10s, multicast: false, each: {b1: {standalone: false, peers: {standby: b2, sync: none, journal: 64MiB}}, b2: {standalone: false}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

@@ -3,6 +3,7 @@ about: A key is removed, and then a cut undoes its admission. The removal would 
 seed: 115000900
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -3,6 +3,7 @@ about: The successor b3 is listed as b2, so an order that names b2 is about it.
 seed: 5
 bolts: {count: 3, tier1: 5s}
 settle: 2m
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

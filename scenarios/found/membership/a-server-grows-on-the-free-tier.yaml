@@ -3,6 +3,7 @@ about: It has no authority by which to check the license of its peer, so it coun
 seed: 34866
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {nodes: 3, license_mode: aggregate, standalone: true}, b2: {nodes: 12, license_mode: aggregate}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 1m, do: install-license, bolt: b1, nodes: 2, ends: 3650d, tier: commercial, file: genuine, alone: false, unchecked: false}
   - {at: 1m5s121ms, do: grow, bolt: b1}

@@ -3,6 +3,7 @@ about: b1 waits for a slow keeper of its journal while b2 admits its successor. 
 seed: 99201291
 bolts: {count: 4, tier1: 5s, tier2: 10s, checkin: 10s, multicast: false, each: {b1: {standalone: false, peers: {standby: b2, sync: none, journal: 2KiB}}, b2: {standalone: false}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -6,6 +6,7 @@ bolts:
   count: 3
   tier1: 5s
   each: {b2: {take_rest: true}}
+allow_refusals: true
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

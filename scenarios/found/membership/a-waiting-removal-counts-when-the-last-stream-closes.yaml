@@ -3,6 +3,7 @@ about: b2 holds its own removal, and lacks a row before it. Once it is cut off, 
 seed: 99203927
 bolts: {count: 4, tier1: 30s, tier2: 1m, checkin: 10s, each: {}}
 settle: 6m10s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -3,6 +3,7 @@ about: b1 is off while b3 is restored and others join. It is no witness of b3 an
 seed: 99201623
 bolts: {count: 6, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -3,6 +3,7 @@ about: It asks one bolt of its list in each interval, and has not yet come back 
 seed: 36151
 bolts: {count: 20, tier1: 5s, tier2: 1m, checkin: 45s, each: {}}
 settle: 5m10s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5, b6, b7, b8, b9, b10, b11, b12, b13, b14, b15, b16, b17, b18, b19, b20], by: b1}

@@ -3,6 +3,7 @@ about: A restored bolt made it before it had its later rows back. An admission w
 seed: 447
 bolts: {count: 6, tier1: 5s, tier2: 300s, checkin: 10s, tiny: [roster-page, copy-page, reconciliation-page, envoy-page, fleet-commit, reports], each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

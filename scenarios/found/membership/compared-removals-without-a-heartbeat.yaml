@@ -3,6 +3,7 @@ about: It has caught up, so it need not warn when it later misses a removal.
 seed: 43
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true, peers: {standby: b2, sync: one, journal: 64MiB}}, b2: {standalone: true}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

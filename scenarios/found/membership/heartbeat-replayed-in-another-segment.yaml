@@ -3,6 +3,7 @@ about: For three intervals the bolts there believe that they hear its author by 
 seed: 51712
 bolts: {count: 6, tier1: 30s, tier2: 10s, checkin: 10s, each: {b1: {segment: far}, b3: {segment: far}, b5: {segment: far}}}
 settle: 4m
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

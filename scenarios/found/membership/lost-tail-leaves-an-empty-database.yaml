@@ -4,6 +4,7 @@ about: >-
 seed: 99200416
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 45s, do: publish-crates, on: b1, says: before the damage, lines: [{match: "*", crates: [base, assets]}], dry_run: first}
   - {at: 2m27s198ms, do: grow, bolt: b1}

@@ -4,6 +4,7 @@ about: The dry run of the takeover does not ask that witness, and the order does
 seed: 123000223
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 10s, multicast: false}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}

@@ -4,6 +4,7 @@ seed: 36220
 network: {between: 5ms..10ms}
 bolts: {count: 8, tier1: 5s, tier2: 60s, checkin: 4s, each: {b2: {segment: far}, b3: {segment: far}, b4: {segment: far}, b5: {segment: far}, b6: {segment: far}}, tiny: [roster-page, fleet-page, fleet-commit, exchanges, reports]}
 settle: 2m26s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}

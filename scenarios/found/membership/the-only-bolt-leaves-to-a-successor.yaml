@@ -3,6 +3,7 @@ about: No member would be left to invite the successor or to take the machine, s
 seed: 99200227
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 4s, each: {b1: {standalone: true}}}
 settle: 2m26s
+allow_refusals: true
 steps:
   - {at: 59s, do: make-token, on: b1, as: t1x60000, hostnames: t1x60000-*, uses: 3, ttl: 30d}
   - {at: 1m4s221ms, do: claim, bolt: b2, patterns: ["Z-1[0.]O*", "*.b2.example.com"]}

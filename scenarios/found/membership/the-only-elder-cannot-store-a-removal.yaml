@@ -3,6 +3,7 @@ about: The dry run does not ask the elder, whose disk is full, so only the remov
 seed: 33912
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s, each: {b3: {tier1: 2s}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -4,6 +4,7 @@ seed: 1074
 network: {latency: 1ms..20ms, between: 5ms..10ms}
 bolts: {count: 2, tier1: 10s, tier2: 30s, checkin: 10s, each: {b1: {segment: far}}, tiny: [roster-page, reconciliation-page, envoy-page, whole-fleet, fleet-commit]}
 settle: 3m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

@@ -3,6 +3,7 @@ about: Each is shown only its own removal, which waits for a row that only the t
 seed: 99200792
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s, multicast: false, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -3,6 +3,7 @@ about: The recovery key removes the bolt that takes the order. No other bolt has
 seed: 770681
 bolts: {count: 5, tier1: 30s, tier2: 300s, checkin: 10s, each: {}}
 settle: 6m10s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

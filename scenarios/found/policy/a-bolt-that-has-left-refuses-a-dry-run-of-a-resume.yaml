@@ -3,6 +3,7 @@ about: A bolt has left during a halted rollout. It refuses the dry run of a resu
 seed: 99204957
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -3,6 +3,7 @@ about: The bolt puts off facts that change too often, and asks for them again in
 seed: 99206425
 bolts: {count: 5, tier1: 5s, tier2: 300s, checkin: 15s, each: {b4: {multicast: false, clock: -200ms}, b1: {clock: -600000ms}, b2: {clock: 600000ms}, b3: {drift: -10000}, b5: {clock: -40000ms}}}
 settle: 3m10s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}

@@ -3,6 +3,7 @@ about: >-
   A plain publish is refused, because it would undo the lost version. One with --force ends the failure.
 bolts: {count: 2, tier1: 5s, checkin: 10s}
 settle: 2m
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

@@ -3,6 +3,7 @@ about: It was failing before the rollout, so its wave does not wait for it.
 seed: 113000492
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 8s, each: {}}
 settle: 2m42s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

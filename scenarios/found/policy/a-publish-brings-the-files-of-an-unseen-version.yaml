@@ -3,6 +3,7 @@ about: The newest version waits for files that a publish stores too. The answer 
 seed: 40257
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 1m9s209ms, fault: disk-slow, bolt: b1, by: 2s, until: 2m28s}
   - {at: 1m12s845ms, do: publish-crates, on: b1, says: at 1m12s845ms, lines: [{match: "*.b1.example.com", crates: [assets, accounts, tools, web, base], port: 82}, {match: "*", crates: [base, web, accounts, db, assets]}], without: [], edition: 2}

@@ -3,6 +3,7 @@ about: What the cut undoes is a preview, which only the dry run has. The rest of
 seed: 103000232
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -4,6 +4,7 @@ seed: 127004855
 bytes: true
 bolts: {count: 4, tier1: 5s, tier2: 10s, checkin: 20s, each: {b1: {tier2: 7s, stale_after: 30s}}, costs: {connection: 268292us, checkin: 4878us, report: 4878us, enrollment: 24390us, adoption: 24390us, catalog: 4878us}}
 settle: 3m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

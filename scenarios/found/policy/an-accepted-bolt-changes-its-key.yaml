@@ -4,6 +4,7 @@ catches: successor-ends-acceptance
 seed: 111001673
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 10s, each: {b4: {accept: [b2, b3]}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

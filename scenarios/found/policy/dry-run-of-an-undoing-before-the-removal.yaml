@@ -2,6 +2,7 @@ name: dry run of an undoing before the removal
 about: The dry run shows what a cut would undo while the bolt is still a member. The order itself is refused until it is removed.
 bolts: {count: 2, tier1: 5s}
 settle: 30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

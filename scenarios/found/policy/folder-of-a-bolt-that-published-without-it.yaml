@@ -3,6 +3,7 @@ about: A bolt's first policy is published there, but not from its folder. After 
 seed: 1
 bolts: {count: 2, tier1: 2s, tier2: 30s, checkin: 10s}
 settle: 2m
+allow_refusals: true
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

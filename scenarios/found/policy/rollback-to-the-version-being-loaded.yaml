@@ -4,6 +4,7 @@ seed: 35795
 network: {latency: 10ms..60ms}
 bolts: {count: 4, tier1: 8s, tier2: 30s, checkin: 4s, each: {b2: {stale_after: 48s, drift: 10000, standalone: false}, b1: {drift: 500, standalone: false, peers: {standby: b2, sync: none, journal: 2KiB}}, b3: {clock: -200ms}, b4: {clock: 40000ms}}, multicast: false}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -4,6 +4,7 @@ about: The bolt then serves the version of another bolt, which is no effect of t
 seed: 122006959
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 20s, each: {}}
 settle: 3m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}

@@ -3,6 +3,7 @@ about: It counts the machines that it had handed to a bolt of its first spanner.
 seed: 106001221
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 30s, do: enroll, on: b1, envoys: 5, hostname: "web{n}.b1.example.com"}
   - {at: 32s908ms, fault: keep-image, bolt: b1, as: b1-at-101266}

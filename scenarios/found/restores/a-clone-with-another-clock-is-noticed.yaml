@@ -4,6 +4,7 @@ catches: clone-with-another-clock-is-missed
 seed: 36083
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {segment: far}, b2: {segment: far}, b3: {clock: 600000ms}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -5,6 +5,7 @@ catches: lower-run-number-is-always-doubted
 seed: 141004035
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 5s, each: {b4: {accept: [b1]}}}
 settle: 2m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

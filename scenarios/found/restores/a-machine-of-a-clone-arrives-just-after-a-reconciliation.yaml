@@ -3,6 +3,7 @@ about: A clone of b1 has handed a machine over. b1 asks b4 a moment too early, a
 seed: 99203795
 bolts: {count: 4, tier1: 10s, tier2: 300s, checkin: 4s, stale_after: 40s, tiny: [whole-fleet, fleet-commit, exchanges], each: {}}
 settle: 3m6s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -3,6 +3,7 @@ about: The removal and its dry run both count the machine by the notice of its m
 seed: 770421
 bolts: {count: 4, tier1: 30s, tier2: 1m, checkin: 10s, each: {}}
 settle: 6m10s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

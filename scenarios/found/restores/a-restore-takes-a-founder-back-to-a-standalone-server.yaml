@@ -3,6 +3,7 @@ about: A token of the spanner is void there.
 seed: 112000589
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 30s, do: enroll, on: b1, envoys: 7, hostname: "web{n}.b1.example.com"}
   - {at: 1m21s927ms, do: make-token, on: b1, as: t7x82927, hostnames: t7x82927-*, uses: 3, ttl: 1d}

@@ -4,6 +4,7 @@ about: It cannot be sent there, so the second adopter gives it a higher placemen
 seed: 125001906
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 8s, each: {b1: {accept: [b3]}}}
 settle: 2m42s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -4,6 +4,7 @@ about: The first adopter wins, and has to learn the run that the agent reported 
 seed: 119003343
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

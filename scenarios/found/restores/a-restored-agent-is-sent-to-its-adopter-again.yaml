@@ -4,6 +4,7 @@ about: The adopter has another run under the number of the last one, so the agen
 seed: 122004970
 bolts: {count: 3, tier1: 5s, tier2: 30s, checkin: 10s, each: {b1: {standalone: false, peers: {standby: b2, sync: none, journal: 2KiB}}, b2: {standalone: false}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -3,6 +3,7 @@ about: The new bolt of a machine has lost its disk when the restored one asks fo
 seed: 107002890
 bolts: {count: 6, tier1: 5s, tier2: 30s, checkin: 20s, each: {b1: {nodes: 20, license_mode: local, standalone: false, peers: {standby: b2, sync: none, journal: 64MiB}}, b2: {nodes: 12, license_mode: aggregate, license_ends: 2m18s717ms, standalone: false}, b3: {nodes: 6, license_mode: local, license_ends: 4m14s145ms}, b4: {nodes: 3, license_mode: local}, b5: {nodes: 12, license_mode: local}, b6: {nodes: 6, license_mode: local}}}
 settle: 3m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b3], by: b1}

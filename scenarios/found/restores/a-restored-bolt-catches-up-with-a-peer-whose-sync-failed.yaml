@@ -3,6 +3,7 @@ about: That peer has a later row on its disk, and does not know it.
 seed: 780000174
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

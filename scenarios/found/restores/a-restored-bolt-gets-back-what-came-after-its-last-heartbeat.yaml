@@ -5,6 +5,7 @@ seed: 115001630
 network: {latency: 50us..100us, between: 40ms..150ms}
 bolts: {count: 2, tier1: 30s, tier2: 1m, checkin: 4s, each: {b2: {segment: far, standalone: false}, b1: {standalone: false, peers: {standby: b2, sync: none, journal: 64MiB}}}}
 settle: 5m46s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

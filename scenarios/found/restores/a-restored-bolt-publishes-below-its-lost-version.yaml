@@ -3,6 +3,7 @@ about: The lost version stays the newest. The history calls it missing, and the 
 seed: 3
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {tier2: 7s}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

@@ -4,6 +4,7 @@ about: The agent cannot reach any member, which the manual admits.
 seed: 122002476
 bolts: {count: 5, tier1: 5s, tier2: 10s, checkin: 10s, each: {b2: {tier1: 4s}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}

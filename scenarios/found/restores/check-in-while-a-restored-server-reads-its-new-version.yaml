@@ -3,6 +3,7 @@ about: A machine with a later version keeps it until the server serves what it h
 seed: 99201818
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, tiny: [fleet-page, policy-page, whole-fleet, fleet-commit, reports], each: {b1: {standalone: true}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 30s, do: enroll, on: b1, envoys: 6, hostname: "web{n}.b1.example.com"}
   - {at: 1m, do: publish-crates, on: b1, says: at 1m, lines: [{match: "*", crates: [assets]}], without: [file /etc/obsolete], edition: 2}

@@ -4,6 +4,7 @@ about: They return to their first bolt and also stay listed as moving, which the
 seed: 125000939
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 15s, costs: {connection: 56603us, checkin: 42452us, report: 42452us, enrollment: 14150us, adoption: 14150us, catalog: 14150us}, each: {b1: {accept: [b3, b4]}}}
 settle: 3m10s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -3,6 +3,7 @@ about: The version of the backup is served until the new one is read from a slow
 seed: 99001868
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 30s, do: enroll, on: b1, envoys: 8, hostname: "web{n}.b1.example.com"}
   - {at: 1m12s919ms, do: publish-crates, on: b1, says: at 1m12s919ms, lines: [{match: db*, crates: [web, accounts, db], port: 81}, {match: "*", crates: [base]}], without: [command init, user deploy, "line /etc/my.cnf: port= in mysqld"], edition: 0}

@@ -2,6 +2,7 @@ name: a restored bolt that alone remembers a removed machine
 about: A random scenario in which the bolts are right, although an oracle could easily hold it against them.
 seed: 90011605
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
+allow_refusals: true
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: [b2, b3], by: b1}

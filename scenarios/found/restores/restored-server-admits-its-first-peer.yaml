@@ -3,6 +3,7 @@ about: The restore has lost a removal. The server had no peer to wait for, so no
 seed: 55228
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 30s, do: enroll, on: b1, envoys: 7, hostname: "web{n}.b1.example.com"}
   - {at: 59s, do: make-token, on: b1, as: t1x60000, hostnames: t1x60000-*, uses: 1, ttl: 2m}

@@ -3,6 +3,7 @@ about: It knows no other bolt then, and refuses the machine that one has handed 
 seed: 34554
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 59s2ms, do: make-token, on: b1, as: t5x60002, hostnames: t5x60002-*, uses: 3, ttl: 30d}
   - {at: 1m2ms, do: backup, bolt: b1, as: at-60002}

@@ -3,6 +3,7 @@ about: It is not served until the operator enrolls it again under its new name.
 seed: 52170
 bolts: {count: 1, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 1m
+allow_refusals: true
 steps:
   - {at: 1s, do: enroll, on: b1, hostname: web1.b1.example.com}
   - {at: 5s, fault: agent-keep-image, envoys: "*", as: before}

@@ -3,6 +3,7 @@ about: The former bolt asks before the new one has the machine's receipt again, 
 seed: 55446
 bolts: {count: 6, tier1: 5s, tier2: 1m, checkin: 4s, each: {b3: {multicast: false, drift: -10000}, b2: {drift: -10000}}}
 settle: 2m26s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -4,6 +4,7 @@ about: Its former bolt does not accept that version, and gets no report of the m
 seed: 119005417
 bolts: {count: 4, tier1: 30s, tier2: 1m, checkin: 10s, each: {b2: {accept: [b1]}}}
 settle: 8m
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -4,6 +4,7 @@ about: A bolt that does not accept that finish still takes it for the report.
 seed: 125002559
 bolts: {count: 4, tier1: 30s, tier2: 300s, checkin: 8s, each: {b4: {accept: [b2]}}}
 settle: 6m2s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -4,6 +4,7 @@ about: The other bolts say that it holds the rollout, and why.
 seed: 125000249
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 5s, each: {b1: {accept: [b2]}}}
 settle: 2m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}

@@ -3,6 +3,7 @@ about: A bolt in reach follows another list of authors and never serves the cand
 seed: 98000092
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

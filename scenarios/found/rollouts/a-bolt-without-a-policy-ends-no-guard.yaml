@@ -5,6 +5,7 @@ seed: 99205037
 network: {between: 40ms..150ms}
 bolts: {count: 6, tier1: 2s, tier2: 10s, checkin: 5s, each: {b1: {segment: far}, b2: {segment: far}, b3: {segment: far}, b4: {segment: far}}}
 settle: 2m6s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}

@@ -3,6 +3,7 @@ about: The preview names what a folder has of a halted version, and the publish 
 seed: 111000111
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 30s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}
   - {at: 56s, do: publish-crates, on: b1, says: at 40s bad, lines: [{match: db*, crates: [assets, db, accounts, tools, web, base]}, {match: web2.b1.example.com, crates: [tools, accounts, db, assets]}, {match: "*", crates: [base, accounts, db, assets]}], without: [], edition: 0, stacks: checked, dry_run: first}

@@ -3,6 +3,7 @@ about: It has never run the base, but fails only as every new machine does there
 seed: 92200151
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 3m
+allow_refusals: true
 steps:
   - {at: 8s, do: publish-crates, on: b1, says: a day, lines: [{match: web*, crates: [base, web, checks], port: 8000}, {match: api*, crates: [base, web, checks, accounts], port: 8000}, {match: "*", crates: [base, web], port: 8000}], harm: {does: fails, first_boot: true, resource: cron backup, contains: backup}}
   - {at: 12s, do: make-token, on: b1, as: web, hostnames: "web-{id}.cloud.b1.example.com", uses: 13}

@@ -4,6 +4,7 @@ catches: crash-loses-the-guard
 seed: 99202113
 bolts: {count: 4, tier1: 5s, tier2: 300s, checkin: 10s, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -3,6 +3,7 @@ about: A machine keeps a harmful catalog across an immediate version. Its restar
 seed: 107004737
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -4,6 +4,7 @@ about: The bolts that had finished the rollout no longer know that the machine f
 seed: 119005391
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 8s, each: {}}
 settle: 2m42s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

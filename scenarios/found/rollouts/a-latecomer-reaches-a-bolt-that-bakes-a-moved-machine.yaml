@@ -5,6 +5,7 @@ about: >-
 seed: 141001182
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 5s, each: {b1: {standalone: false, peers: {standby: b2, sync: one, journal: 64MiB}}, b2: {standalone: false}}}
 settle: 2m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

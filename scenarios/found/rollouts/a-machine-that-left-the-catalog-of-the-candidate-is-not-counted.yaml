@@ -5,6 +5,7 @@ catches: machine-without-the-candidate-counts
 seed: 119001408
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 5s, each: {}}
 settle: 2m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -3,6 +3,7 @@ about: Each server of a pair serves its own candidate. Each names the other as h
 seed: 99201532
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true, peers: {standby: b2, sync: none, journal: 64MiB}}, b2: {standalone: true}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

@@ -4,6 +4,7 @@ about: >-
 seed: 141001227
 bolts: {count: 4, tier1: 30s, tier2: 10s, checkin: 8s, each: {b3: {stale_after: 60s, nodes: 10, license_mode: aggregate}, b1: {nodes: 10, license_mode: aggregate, standalone: false, peers: {standby: b2, sync: one, journal: 2KiB}}, b2: {nodes: 6, license_mode: local, standalone: false}, b4: {nodes: 4, license_mode: local}}, multicast: false}
 settle: 6m2s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

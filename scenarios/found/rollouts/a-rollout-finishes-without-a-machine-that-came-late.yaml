@@ -3,6 +3,7 @@ about: A machine enrolls at a bolt that has closed the last wave. It gets the ve
 seed: 99202412
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 5s, each: {}}
 settle: 2m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

@@ -4,6 +4,7 @@ seed: 107003453
 network: {between: 40ms..150ms}
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b2: {segment: far, standalone: false}, b1: {standalone: false, peers: {standby: b2, sync: none, journal: 2KiB}}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

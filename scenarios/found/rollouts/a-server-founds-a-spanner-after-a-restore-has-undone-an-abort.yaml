@@ -3,6 +3,7 @@ about: Its machines do not keep the lost version, as the manual says.
 seed: 130000272
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 30s, do: enroll, on: b1, envoys: 4, hostname: "web{n}.b1.example.com"}
   - {at: 36s, do: publish-crates, on: b1, says: ports, lines: [{match: web4.b1.example.com, port: 8001, crates: [web]}, {match: web2.b1.example.com, port: 8001, crates: [web]}, {match: "*", port: 8001, crates: [web]}], edition: 1, dry_run: first}

@@ -3,6 +3,7 @@ about: The reports of the original count all the same, although its incarnation 
 seed: 125004216
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 8s, multicast: false, each: {}}
 settle: 2m42s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

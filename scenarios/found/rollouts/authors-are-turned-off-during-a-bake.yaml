@@ -3,6 +3,7 @@ about: With authors an agent pauses between runs. The version that turns them of
 seed: 115001372
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 5s, each: {}}
 settle: 2m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -3,6 +3,7 @@ about: Machines of several bolts get a crate back, with two values of a variable
 seed: 99200497
 bolts: {count: 4, tier1: 3s, tier2: 1m, checkin: 5s, each: {}}
 settle: 2m14s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -3,6 +3,7 @@ about: Machines gain one crate with two new values of a variable. Each value get
 seed: 99000177
 bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 30s, do: enroll, on: b1, envoys: 6, hostname: "web{n}.b1.example.com"}
   - {at: 40s, do: publish, on: b1, says: before the authors}

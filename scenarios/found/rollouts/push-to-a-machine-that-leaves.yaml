@@ -7,6 +7,7 @@ seed: 2027340
 network: {between: 300ms, bandwidth: 8000kbit/s, queue: 300ms, lines: []}
 bolts: {count: 4, tier1: 30s, tier2: 1m, checkin: 10s, each: {b1: {segment: europe}, b2: {segment: asia}, b3: {segment: europe}, b4: {segment: asia}}}
 settle: 6m10s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -6,6 +6,7 @@ catches: returned-machines-stay-pending
 seed: 2027399
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, forget_after: 1h, each: {b1: {peers: {standby: b2}}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

@@ -4,6 +4,7 @@ about: >-
   refused. The check of the policy warns until the rollout has finished.
 bolts: {count: 2, tier1: 5s, checkin: 10s}
 settle: 5m
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

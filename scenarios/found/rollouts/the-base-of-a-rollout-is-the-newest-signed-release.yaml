@@ -4,6 +4,7 @@ seed: 110000069
 network: {latency: 10ms..60ms, between: 5ms..10ms}
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 5s, each: {}}
 settle: 2m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -3,6 +3,7 @@ about: The clone of a machine that was just renamed goes on refusing the version
 seed: 99200013
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

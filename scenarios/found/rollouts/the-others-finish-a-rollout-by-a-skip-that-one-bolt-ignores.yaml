@@ -4,6 +4,7 @@ about: That bolt goes on waiting and says for whom, which the manual admits.
 seed: 127000397
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 8s, each: {b3: {accept: [b2]}}}
 settle: 2m42s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}

@@ -5,6 +5,7 @@ seed: 119008438
 network: {latency: 1ms..20ms, between: 5ms..10ms}
 bolts: {count: 4, tier1: 30s, tier2: 10s, checkin: 10s, each: {b2: {clock: -600000ms}}, tiny: [roster-page, fleet-page, policy-page, envoy-page, whole-fleet, fleet-commit]}
 settle: 6m10s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -3,6 +3,7 @@ about: The copy serves the version of the source and the original does not. The 
 seed: 99100051
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 4s, each: {}}
 settle: 2m26s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -3,6 +3,7 @@ about: b2 chooses the copy of the journal of b4 at another keeper, and loses tha
 seed: 99205976
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

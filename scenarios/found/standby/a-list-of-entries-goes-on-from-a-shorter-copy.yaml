@@ -4,6 +4,7 @@ catches: shorter-copy-hides-entries
 seed: 1
 bolts: {count: 7, tier1: 5s, tier2: 1m, checkin: 60s, each: {b4: {stale_after: 30s}, b1: {standalone: false, peers: {standby: b2, sync: none, journal: 2KiB}}, b2: {standalone: false}}}
 settle: 6m10s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

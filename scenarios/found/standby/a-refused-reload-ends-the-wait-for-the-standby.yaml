@@ -3,6 +3,7 @@ about: The reload is refused for its patterns, and its sync of none holds all th
 seed: 55377
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: false, peers: {standby: b2, sync: one, journal: 64MiB}}, b2: {standalone: false, peers: {standby: b1, sync: one, journal: 64MiB}}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

@@ -4,6 +4,7 @@ seed: 127008814
 bytes: true
 bolts: {count: 3, tier1: 5s, tier2: 10s, checkin: 10s, each: {b2: {tier1: 12s, standalone: false}, b1: {standalone: false, peers: {standby: b2, sync: none, journal: 2KiB}}}}
 settle: 3m46s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -4,6 +4,7 @@ seed: 60186
 network: {between: 40ms..150ms}
 bolts: {count: 4, tier1: 5s, tier2: 60s, checkin: 8s, multicast: false, each: {b1: {segment: far, nodes: 20, license_mode: local, standalone: false, peers: {standby: b2, sync: one, journal: 64MiB}}, b2: {nodes: 12, license_mode: local, standalone: false}, b3: {nodes: 2, license_mode: aggregate}, b4: {nodes: 20, license_mode: aggregate}}, tiny: [roster-page, fleet-page, copy-page, reconciliation-page, whole-fleet, fleet-commit]}
 settle: 2m42s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -3,6 +3,7 @@ about: Its old invite names the old address, so the operator joins it again with
 seed: 34322
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true, peers: {standby: b2, sync: one, journal: 64MiB}}, b2: {standalone: true}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: invite, on: b1, as: for-b2}

@@ -2,6 +2,7 @@ name: a standby counts a use that no record of its primary shows
 about: The machine has enrolled again with another token, and the first stays spent.
 settle: 90s
 bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b1: {peers: {standby: b2, sync: none}}}}
+allow_refusals: true
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}

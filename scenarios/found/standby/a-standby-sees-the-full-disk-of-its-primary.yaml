@@ -4,6 +4,7 @@ bolts:
   count: 2
   tier1: 5s
   each: {b1: {standalone: true, peers: {standby: b2}}, b2: {standalone: true}}
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: b2, by: b1}

@@ -3,6 +3,7 @@ about: The standby restarts while its primary is off, and dates its copy by the 
 seed: 106000590
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b2: {clock: -40000ms, standalone: true}, b1: {standalone: true, peers: {standby: b2, sync: none, journal: 64MiB}}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

@@ -3,6 +3,7 @@ about: The status of the paused bolt still shows a stream to the target, which h
 seed: 34427
 bolts: {count: 3, tier1: 5s, tier2: 30s, checkin: 10s, each: {}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

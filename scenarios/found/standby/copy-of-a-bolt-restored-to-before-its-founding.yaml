@@ -3,6 +3,7 @@ about: A bolt is restored to a backup from when it was standalone. Its former pe
 seed: 252
 bolts: {count: 2, tier1: 5s, tier2: 300s, checkin: 60s, each: {b1: {standalone: true}}}
 settle: 6m10s
+allow_refusals: true
 steps:
   - {at: 29s540ms, fault: keep-image, bolt: b1, as: b1-at-61436}
   - {at: 30s, do: enroll, on: b1, envoys: 5, hostname: "web{n}.b1.example.com"}

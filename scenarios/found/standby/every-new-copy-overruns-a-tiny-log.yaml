@@ -5,6 +5,7 @@ seed: 142003246
 network: {latency: 10ms..60ms, between: 40ms..150ms}
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b2: {segment: far, standalone: true}, b1: {standalone: true, peers: {standby: b2, sync: none, journal: 2KiB}}}}
 settle: 2m50s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

@@ -2,6 +2,7 @@ name: fix after a takeover
 about: A bolt publishes six times while it is cut off, and dies. A fix that is published after the takeover has to stay live when that bolt is back.
 seed: 59
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
+allow_refusals: true
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: [b2, b3], by: b1}

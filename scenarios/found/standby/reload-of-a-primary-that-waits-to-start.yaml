@@ -3,6 +3,7 @@ about: A primary confirms a reload while it waits for its standby. It then refus
 seed: 1
 bolts: {count: 2, tier1: 5s, tier2: 30s, checkin: 10s, each: {b1: {standalone: false, peers: {standby: b2, sync: one}}, b2: {standalone: false}}}
 settle: 4m
+allow_refusals: true
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

@@ -3,6 +3,7 @@ about: A random scenario in which the bolts are right, although an oracle could 
 seed: 86010668
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: false, peers: {standby: b2, sync: one, journal: 64MiB}}, b2: {standalone: false}}}
 settle: 100s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 500ms, do: invite, on: b1, as: for-b2}

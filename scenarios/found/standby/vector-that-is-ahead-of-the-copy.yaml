@@ -3,6 +3,7 @@ about: A list from all bolts gives a vector that no copy has reached yet. Asked 
 seed: 31826
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 20s, each: {}}
 settle: 3m30s
+allow_refusals: true
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2], by: b1}

@@ -3,6 +3,7 @@
 /** The content of a scenario file. */
 export type Scenario = {
   /** A short title. */ readonly name: string;
+  /** Another scenario file, to whose settings, steps and expectations this one adds. */ readonly extends?: string;
   /** Its purpose. */ readonly about?: string;
   /** The rules of docs/contributing/rules.md without which it fails. */ readonly rules?: ReadonlyArray<string>;
   /** For contributors: the planted bug of test/support/mended-bugs.yaml with which it fails. */ readonly catches?: string;
@@ -38,6 +39,7 @@ export type Scenario = {
     /** Internal limits that are made tiny, so that a small fleet fills pages and queues. */ readonly tiny?: ReadonlyArray<"roster-page" | "fleet-page" | "policy-page" | "copy-page" | "reconciliation-page" | "envoy-page" | "whole-fleet" | "fleet-commit" | "exchanges" | "reports">;
     /** The release that it begins with; the current build unless given. */ readonly release?: "0.6.0" | "0.5.0" | "current";
     /** Settings of single bolts. */ readonly each?: { readonly [name: string]: {
+      /** A real server.yaml, from which it takes the settings that the scenario does not give. */ readonly config?: string;
       /** Hostname patterns; {name} stands for the bolt's name. */ readonly patterns?: string | ReadonlyArray<string>;
       /** Whether it also takes the hostnames that no pattern matches. */ readonly take_rest?: boolean;
       /** Interval of heartbeats. */ readonly tier1?: string;
@@ -98,6 +100,7 @@ export type Scenario = {
 export type Step = {
   /** When, counted from the beginning. */ readonly at: string;
   /** A name for expectations to ask for its answer. */ readonly id?: string;
+  /** A state, as in expect. The step waits from its moment on until that holds. */ readonly when?: { readonly [name: string]: unknown };
   /** With true its orders are only dry runs; with first each is given after its dry run. */ readonly dry_run?: true | "first";
 } & (
   | {
@@ -218,6 +221,7 @@ export type Step = {
       /** Hostnames the token lets in, a pattern; `hostname` unless given. */ readonly token_for?: string;
       /** The bolt whose side of the network the agents are on; `on` unless given. */ readonly beside?: string;
       /** A place of their own on the network, which faults of links can name like a bolt. */ readonly site?: string;
+      /** The share of them that are switched off soon after they have enrolled. */ readonly off?: string;
     }
   | {
       /** New agents with these hostnames start and enroll, with a token of the bolt that they ask. */ readonly do: "enroll-hosts";

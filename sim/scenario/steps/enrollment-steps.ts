@@ -1,13 +1,27 @@
 /** The steps of scenario files that bring machines into the fleet, rename them and take them out. */
 import { z } from "zod";
-import { name, names, span } from "../fields.ts";
-import { typed } from "./operator.ts";
+import { micros } from "../../../src/core/kernel/time.ts";
+import { name, names, perMillion, span } from "../fields.ts";
+import { typed, type Simulator } from "./operator.ts";
 import { serverSteps } from "./server-steps.ts";
 import { hosts, numbered, on, site, stepKind } from "./step.ts";
 import { tokenSteps } from "./token-steps.ts";
 
 /** The most hostnames of one step. */
 export const hostnamesMax = 1_000;
+
+/** Time for a new machine to make its first run. */
+const firstRunUs = 10_000_000;
+
+function switchOffSoon(simulator: Simulator, hostnames: readonly string[]): void {
+  if (hostnames.length === 0) return;
+  simulator.after(firstRunUs, () => {
+    const at = micros(simulator.world.loop.nowUs);
+    const enrolling = new Set(simulator.world.envoys.flatMap((one) => (one.servedMs === null ? one.hostname : [])));
+    for (const envoys of hostnames) if (!enrolling.has(envoys)) simulator.cause({ at, fault: "agent-crash", envoys });
+    switchOffSoon(simulator, hostnames.filter((hostname) => enrolling.has(hostname)));
+  });
+}
 
 export const enrollmentSteps = [
   stepKind("enroll", {
@@ -24,6 +38,7 @@ export const enrollmentSteps = [
         .describe("Hostnames the token lets in, a pattern; `hostname` unless given."),
       beside: name("The bolt whose side of the network the agents are on; `on` unless given.").optional(),
       site,
+      off: perMillion.optional().describe("The share of them that are switched off soon after they have enrolled."),
     },
     answers: ["token-created"],
     play: (step, operator) => {
@@ -34,6 +49,10 @@ export const enrollmentSteps = [
           onResult: (token) => {
             for (let number = 1; number <= step.envoys; number++)
               token.enroll(numbered(hostname, number), step.site ?? step.beside ?? bolt);
+            const simulator = operator.simulator?.();
+            const off = Math.round((step.envoys * (step.off ?? 0)) / 1_000_000);
+            const numbers = Array.from({ length: off }, (_, at) => Math.ceil(((at + 1) * step.envoys) / off));
+            if (simulator !== undefined) switchOffSoon(simulator, numbers.map((number) => numbered(hostname, number)));
           },
         });
       };

@@ -9,6 +9,11 @@ import type { Operator, Simulator } from "./operator.ts";
 
 const at = moment.describe("When, counted from the beginning.");
 const id = name("A name for expectations to ask for its answer.").optional();
+// The states have their own schema, which `load.ts` applies. Here it would be repeated for each kind of step.
+export const when = z
+  .record(z.string(), z.unknown())
+  .optional()
+  .describe("A state, as in expect. The step waits from its moment on until that holds.");
 export const dryRun = z
   .union([z.literal(true), z.literal("first")])
   .optional()
@@ -16,7 +21,7 @@ export const dryRun = z
 
 type Shape = z.core.$ZodLooseShape;
 type Form<Verb extends string, Fields extends Shape> = z.ZodObject<
-  { at: typeof at; id: typeof id; dry_run: typeof dryRun; do: z.ZodLiteral<Verb> } & Fields,
+  { at: typeof at; id: typeof id; when: typeof when; dry_run: typeof dryRun; do: z.ZodLiteral<Verb> } & Fields,
   z.core.$strict
 >;
 
@@ -34,7 +39,7 @@ export function stepKind<Verb extends string, Fields extends Shape>(
   verb: Verb,
   { about, fields, ...rest }: { about: string; fields: Fields } & Omit<StepKind<Verb, Fields>, "form">,
 ): StepKind<Verb, Fields> {
-  return { form: z.strictObject({ at, id, dry_run: dryRun, do: z.literal(verb), ...fields }).describe(about), ...rest };
+  return { form: z.strictObject({ at, id, when, dry_run: dryRun, do: z.literal(verb), ...fields }).describe(about), ...rest };
 }
 
 /** Declares a kind of step that only the simulator can play, for the reason `notReal`. */
@@ -71,5 +76,7 @@ export function keyOrNull(operator: Operator, server: string | undefined): BoltI
   return server === undefined ? null : operator.keyOf(server);
 }
 
+/** The answer of a step whose `when` never holds. */
+export const neverBegan = "never began";
 /** The answers of a step that has not happened, although no bolt has refused it. */
-export const undoneAnswers: readonly string[] = ["no process", "no token", "no backup", "not drained"];
+export const undoneAnswers: readonly string[] = ["no process", "no token", "no backup", "not drained", neverBegan];

@@ -4,6 +4,7 @@ import { hindrances } from "../../core/fleet-model/upgrade.ts";
 import { isHostFact, type HostFact } from "../../core/fleet-model/packed-facts.ts";
 import { factNames, facts, type FactName } from "../../core/policy/facts.ts";
 import type { Json } from "./json.ts";
+import type { EnvoySource } from "../../core/protocol/envoys.ts";
 import { unservedReasons } from "../../core/protocol/unserved.ts";
 import { pauseSchema } from "./pause-json.ts";
 import { failedGroupLimits } from "../../core/protocol/failed-groups.ts";
@@ -137,3 +138,7 @@ export const sourceSchema = z
   })
   .meta({ id: "Source", description: "Where the rows of one bolt in an answer come from." });
 export type SourceJson = Json<typeof sourceSchema>;
+
+export function sourceJson({ bolt, name, source, ageMs, version, why, ...flags }: EnvoySource): SourceJson {
+  return { bolt, name, source, ageMs, stand: version, why, ...flags };
+}

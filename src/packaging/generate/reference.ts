@@ -76,7 +76,7 @@ function scenariosPage(): string {
       const name = form.properties?.[tag];
       return name === undefined
         ? []
-        : [[code(name.const), plain(form.description), fields(form, ["at", "id", "dry_run", tag])]];
+        : [[code(name.const), plain(form.description), fields(form, ["at", "id", "when", "dry_run", tag])]];
     });
   const always = required(formsIn("expect")[0]?.properties?.["always"], "the first expectation is not `always`");
   const states = formsOf(always).map((form) => [code(`{${(form.required ?? []).join(", ")}}`), fields(form, [])]);
@@ -86,7 +86,7 @@ function scenariosPage(): string {
     "## Settings",
     table(["key", "means"], settings),
     "## Steps",
-    "Each has `at`, and may have an `id` by which an expectation asks for its answer. With `dry_run: true`, its orders are only dry runs. With `dry_run: first`, each order is given after its dry run.",
+    "Each has `at`, and may have an `id` by which an expectation asks for its answer. With `when: STATE`, it [waits for that state](../simulator/scenarios.md#wait-for-a-state). With `dry_run: true`, its orders are only dry runs. With `dry_run: first`, each order is given after its dry run.",
     table(["do", "what happens", "fields"], events("do")),
     "## Faults",
     "Each has `at`.",

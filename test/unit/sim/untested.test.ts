@@ -8,15 +8,15 @@ const setUp = [
   { at: "1s", do: "admit", bolts: ["b2"], by: "b1" },
 ];
 
-function loaded(steps, more = {}) {
+function loaded(steps: object[], more = {}) {
   const bolts = { count: 2, tier1: "5s", checkin: "10s" };
   return loadScenarioContent({ name: "test", bolts, settle: "30s", steps: [...setUp, ...steps], ...more }, "");
 }
 
-function violations(steps, more = {}) {
-  const { scenario, problems } = loaded(steps, more);
-  expect(problems).toBeUndefined();
-  const verdict = play(scenario, { seed: 1, inBytes: false, realCrypto: false, keepRecords: 0, skipsAudit: true });
+function violations(steps: object[], more = {}) {
+  const read = loaded(steps, more);
+  if (!read.ok) throw new Error(JSON.stringify(read.problems));
+  const verdict = play(read.scenario, { seed: 1, inBytes: false, realCrypto: false, keepRecords: 0, skipsAudit: true });
   return verdict.violations.map(({ oracle, text }) => `${oracle}: ${text}`);
 }
 
@@ -83,5 +83,5 @@ test.each([
   [{ never: { on: "b1", check: "isolaton", is: "failed" } }, "expect[0].never.check"],
   [{ never: { bolt: "b2", refused: ["TOKEN_SPEND"] } }, "expect[0].never.refused"],
 ])("an expectation that can never be tried makes the file invalid: %j", (expectation, path) => {
-  expect(loaded([], { expect: [expectation] }).problems).toMatchObject([{ path }]);
+  expect(loaded([], { expect: [expectation] })).toMatchObject({ problems: [{ path }] });
 });

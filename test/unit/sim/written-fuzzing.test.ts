@@ -154,9 +154,9 @@ test("even seeds move a lasting fault to just after an order, but not before the
     { at: "60s", fault: "power-cut", bolt: "b2" },
   ]);
   const surroundings = new Surroundings(script, () => []);
-  const moments = seeds.map((seed) => surroundings.withFaults(seed).scenario.steps.find((one) => "fault" in one)?.at);
-  expect(new Set(moments.map((us = 0) => 10 * Math.floor(us / 10e6)))).toEqual(new Set([20, 40, 60]));
-  expect(moments.filter((us = 0) => us > 20e6 && us < 20.002e6).length).toBeGreaterThan(0);
+  const moments = seeds.map((seed) => surroundings.withFaults(seed).scenario.steps.find((one) => "fault" in one)?.at ?? 0);
+  expect(new Set(moments.map((us) => 10 * Math.floor(us / 10e6)))).toEqual(new Set([20, 40, 60]));
+  expect(moments.filter((us) => us > 20e6 && us < 20.002e6).length).toBeGreaterThan(0);
 });
 
 test("a question is not repeated, nor an order that the scenario itself has refused or expects to be", () => {

@@ -1,6 +1,6 @@
 /** Fields that the inputs and outputs of several features share. */
 import { z } from "zod";
-import { sourceSchema, type SourceJson } from "../../../adapters/status/envoy-json.ts";
+import { sourceJson, sourceSchema, type SourceJson } from "../../../adapters/status/envoy-json.ts";
 import { envoyNaming } from "../../../core/fleet-model/record.ts";
 import { parseBoltId, parseRowId } from "../../../core/kernel/id.ts";
 import type { EnvoySource } from "../../../core/protocol/envoys.ts";
@@ -84,6 +84,3 @@ export function withSources<Answer extends { readonly bolts: readonly EnvoySourc
   return { ...answer, bolts: answer.bolts.map(sourceJson) };
 }
 
-export function sourceJson({ bolt, name, source, ageMs, version, why, ...flags }: EnvoySource): SourceJson {
-  return { bolt, name, source, ageMs, stand: version, why, ...flags };
-}

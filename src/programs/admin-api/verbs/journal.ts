@@ -9,7 +9,8 @@ import { actorSchema } from "../access/access-json.ts";
 import { soughtEnvoy } from "../questions/sought-envoy.ts";
 import type { RequestTools } from "../server-parts.ts";
 import { answer, verb, type CoreAnswer } from "../verb.ts";
-import { bolt, cursor, envoy, maybe, moment, sourceJson, sources } from "./fields.ts";
+import { sourceJson } from "../../../adapters/status/envoy-json.ts";
+import { bolt, cursor, envoy, maybe, moment, sources } from "./fields.ts";
 
 const kind = z.enum(["order", "event"]);
 

@@ -4,9 +4,10 @@
  */
 import type { Command } from "commander";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
-import type { Column, HeadingLine, Listing } from "../../../adapters/terminal/listing.ts";
+import type { Listing } from "../../../adapters/terminal/listing.ts";
+import { drainHeading, drainListing } from "../../../adapters/terminal/drain-listing.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
-import { drainLimits, notArrived, awaitedIn } from "../../../core/protocol/moves.ts";
+import { drainLimits, awaitedIn } from "../../../core/protocol/moves.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import {
@@ -45,7 +46,6 @@ export interface Outputs {
 }
 
 type Report = Answer<"drain">["report"];
-type Share = Report["plan"][number];
 
 interface DrainOptions extends MutationOptions {
   readonly to?: string;
@@ -148,7 +148,7 @@ function addOrder(
     showOutcome(session, {
       would: would(name),
       done: done(name),
-      facts: headingOf(report, name),
+      facts: drainHeading(report, name),
       json: { report },
       name,
     });
@@ -254,57 +254,7 @@ function unfinished(ended: "over" | "timed out" | "interrupted", name: string, r
   return new Refused({ code, message, ...value, next });
 }
 
-export const reasonTexts: Readonly<Record<Share["reason"], string>> = {
-  ordered: "as ordered (--to)",
-  pattern: "its pattern matches",
-  spread: "spread by hostname",
-  pin: "it is pinned there",
-};
-
-function columnsFor(status: StatusJson): readonly Column<Share>[] {
-  return [
-    { name: "TARGET", of: ({ to }) => nameOf(status, to) },
-    { name: "KEY", wide: true, of: ({ to }) => shortId(to) },
-    { name: "ENVOYS", of: ({ envoys }) => String(envoys), sortKey: ({ envoys }) => envoys },
-    { name: "WHY", of: ({ reason }) => reasonTexts[reason] },
-  ];
-}
-
-/** The plan as rows, with progress and stragglers in the heading. */
-function listingOf(report: Report, status: StatusJson, more: object = {}): Listing<Share> {
-  const name = nameOf(status, report.bolt);
-  return {
-    rows: report.plan,
-    columns: columnsFor(status),
-    nameOf: ({ to }) => nameOf(status, to),
-    json: (plan) => ({ ...report, plan, ...more }),
-    heading: [...dryRunLine(more), ...headingOf(report, name)],
-  };
-}
-
-const stragglersShown = 20;
-const absentShown = 5;
-
-/**
- * The progress of a drain. `left` counts the envoys whose hand-over has not begun. Stragglers are envoys that hold the
- * drain up: either their hand-over failed, or they were handed over and have not checked in at their new bolt.
- */
-function headingOf(report: Report, name: string): readonly HeadingLine[] {
-  const { bolt, state, left, unawaited, stragglers } = report;
-  const underway = awaitedIn(report);
-  const lines: HeadingLine[] = [
-    ["bolt", `${name} (${shortId(bolt)})`],
-    ["state", state],
-    ["to go", countText(left, "envoy")],
-    ["under way", countText(underway, "envoy")],
-  ];
-  if (unawaited !== undefined) lines.push(["not awaited", countText(unawaited, "offline ephemeral envoy")]);
-  const refused = stragglers.filter(({ why }) => why !== notArrived);
-  for (const { hostname, why } of refused.slice(0, stragglersShown)) lines.push(["straggler", `${hostname}: ${why}`]);
-  if (refused.length > stragglersShown)
-    lines.push(["straggler", `${refused.length - stragglersShown} more, see -o json`]);
-  const absent = stragglers.filter(({ why }) => why === notArrived).slice(0, absentShown);
-  if (absent.length === 0) return lines;
-  const more = underway > absent.length ? `, ${underway - absent.length} more, see -o json` : "";
-  return [...lines, ["not arrived", `${absent.map(({ hostname }) => hostname).join(", ")}${more}`]];
+function listingOf(report: Report, status: StatusJson, more: object = {}): Listing<Report["plan"][number]> {
+  const { heading = [], ...listing } = drainListing(report, status);
+  return { ...listing, json: (plan) => ({ ...report, plan, ...more }), heading: [...dryRunLine(more), ...heading] };
 }

@@ -20,7 +20,7 @@ import {
   type DryRunFields,
   type MutationOptions,
 } from "../actions.ts";
-import { reasonTexts } from "./drain-commands.ts";
+import { reasonTexts } from "../../../adapters/terminal/drain-listing.ts";
 import type { Answer, Session } from "../session.ts";
 import { Preview } from "../members/preview.ts";
 import { askStatus } from "../members/status.ts";

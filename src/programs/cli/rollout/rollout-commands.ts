@@ -27,7 +27,7 @@ import {
   type PublishOptions,
 } from "../policy/publish-output.ts";
 import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
-import { showRollout } from "./rollout-listing.ts";
+import { rolloutListing } from "../../../adapters/terminal/rollout-listing.ts";
 import { waitForNewest, waitForRollout, waitForVersion, waitHelp } from "./waiting.ts";
 import { Wait } from "./wait.ts";
 import { otherVersionLines } from "../../../adapters/wording/publish-text.ts";
@@ -91,6 +91,13 @@ export function addRolloutCommands(root: Command, host: CliHost): void {
     const published = await abortRollout(session, options, numberOf(version));
     if (options.wait === true && !options.dryRun) await waitForVersion(session, published);
   });
+}
+
+function showRollout(session: Session, rollout: RolloutJson | null, unserved?: number): void {
+  const { above, listing, below } = rolloutListing({ rollout, unserved }, session.host.nowMs());
+  session.showLines(above);
+  session.show(listing);
+  session.showLines(below);
 }
 
 function addOrders(group: Command, host: CliHost): void {

@@ -1,5 +1,5 @@
-/** Prints the status of a rollout: a headline, a row for each wave, and then the causes and the next step. */
-import type { RolloutJson, WaveJson } from "../../../adapters/status/rollout-json.ts";
+/** The status of a rollout: a headline, a row for each wave, and then the causes and the next step. */
+import type { RolloutJson, WaveJson } from "../status/rollout-json.ts";
 import {
   expectedEndText,
   isUnderWay,
@@ -14,11 +14,10 @@ import {
   waveMachinesText,
   waveSize,
   waveStateText,
-} from "../../../adapters/status/rollout-text.ts";
-import type { Tone } from "../../../adapters/terminal/colors.ts";
-import type { Column } from "../../../adapters/terminal/listing.ts";
-import { spanText } from "../../../core/policy/plan-review.ts";
-import type { Session } from "../session.ts";
+} from "../status/rollout-text.ts";
+import type { Tone } from "./colors.ts";
+import type { Column, Listing } from "./listing.ts";
+import { spanText } from "../../core/policy/plan-review.ts";
 
 interface Row {
   readonly number: number;
@@ -32,32 +31,31 @@ const tones: Readonly<Record<WaveJson["state"], Tone | undefined>> = {
   passed: "good",
 };
 
-export function showRollout(session: Session, rollout: RolloutJson | null, unserved?: number): void {
-  const nowMs = session.host.nowMs();
+/** The waves, and the lines that a table has above and below them. */
+export function rolloutListing(
+  { rollout, unserved }: { readonly rollout: RolloutJson | null; readonly unserved?: number | undefined },
+  nowMs: number,
+): { readonly above: readonly string[]; readonly listing: Listing<Row>; readonly below: readonly string[] } {
   const newer = unserved === undefined ? null : unservedVersionText(unserved);
-  if (rollout === null) {
-    session.show({ rows: [], columns: [], nameOf: String, json: () => ({ rollout, unserved }) });
-    return session.showLines([
-      newer ?? "No rollout among the last 20 versions. Start one with vigocli config publish --staged",
-    ]);
-  }
-  const rows = rollout.waves.map((wave, at) => ({ number: at + 1, wave }));
+  const rows = rollout?.waves.map((wave, at) => ({ number: at + 1, wave })) ?? [];
+  const listing: Listing<Row> = {
+    rows,
+    columns: rollout === null ? [] : columnsOf(rollout, nowMs),
+    nameOf: ({ number }) => String(number),
+    json: (shown) => ({ rollout: rollout && { ...rollout, waves: shown.map(({ wave }) => wave) }, unserved }),
+  };
+  const none = "No rollout among the last 20 versions. Start one with vigocli config publish --staged";
+  if (rollout === null) return { above: [], listing, below: [newer ?? none] };
   const next = nextStepOf(rollout);
   const end = expectedEndText(rollout, nowMs);
   const reach = isUnderWay(rollout) ? [`It ${reachText(rollout)}${end === null ? "" : `, and is ${end}`}.`] : [];
-  const below = [
+  const remarks = [
     ...remarksOf(rollout),
     ...(next === null ? [] : [`Next: ${next}.`]),
     ...(newer === null ? [] : [newer]),
   ];
-  session.showLines([headline(rollout, nowMs), ...reach, ...(rows.length > 0 ? [""] : [])]);
-  session.show<Row>({
-    rows,
-    columns: columnsOf(rollout, nowMs),
-    nameOf: ({ number }) => String(number),
-    json: (shown) => ({ rollout: { ...rollout, waves: shown.map(({ wave }) => wave) }, unserved }),
-  });
-  if (below.length > 0) session.showLines(["", ...below]);
+  const above = [headline(rollout, nowMs), ...reach, ...(rows.length > 0 ? [""] : [])];
+  return { above, listing, below: remarks.length > 0 ? ["", ...remarks] : [] };
 }
 
 function headline(rollout: RolloutJson, nowMs: number): string {
