@@ -153,6 +153,8 @@ function tryNext(stacks: string): void {
   say(`
 Try next, in other terminals, ${isByNpm ? "here in this folder" : "of this machine"}. Name the server to ask:
   export VIGO_CONFIG_FILE=${east?.configFile ?? ""}
+Open the pages at ${east?.url ?? ""}, by a link that signs you in. Your browser will warn of the certificate:
+  ${npx}vigocli web
 Watch the machines drift and heal:
   ${npx}vigocli envoys list --source fanout --watch
   ${npx}vigocli runs list --limit 10 --watch
