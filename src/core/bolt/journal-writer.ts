@@ -29,6 +29,7 @@ import { whyStandbyAwaited } from "../rooms/storage.ts";
 import type { PeerRequest } from "../protocol/peer.ts";
 import { relayedOrderOf, roleFor } from "../protocol/relayed-orders.ts";
 import { noteTexts, unwrittenNotes, type CallId, type Note, type World } from "../rooms/context.ts";
+import { pauseDetail } from "../roster/pause-rows.ts";
 import { encodeRow, rowIdOfPayload } from "../roster/row-codec.ts";
 import { admitEntry, freshPace, takeCounts, type JournalPace } from "./journal-pace.ts";
 import type { Effect, Input, Ticket } from "./machine.ts";
@@ -123,7 +124,9 @@ export class JournalWriter {
     const open = call === null ? undefined : this.#state.orders.get(call);
     if (open === undefined || open.isWritten) return this.#outbox.effect({ type: "store", ticket, writes, drafts });
     open.isWritten = true;
-    const record = this.#append(extended(open.order, { kind: "order", result: "done", ...effectOf(writes, drafts) }));
+    const detail = waiting.operation?.continuation.entryDetail;
+    const effect = detail === undefined ? effectOf(writes, drafts) : { detail };
+    const record = this.#append(extended(open.order, { kind: "order", result: "done", ...effect }));
     this.#state.storing.set(ticket, { record, response: null, isAlone: false });
     this.#outbox.effect({ type: "store", ticket, writes: [...writes, ...writesOf(record, this.head())], drafts });
   }
@@ -137,7 +140,8 @@ export class JournalWriter {
     const response = open.isUncertain === true ? asUncertain(given) : given;
     const outcome = outcomeOf(response.answer);
     if (open.isWritten && outcome.result === "done") return this.#outbox.effect(response);
-    this.record(extended(open.order, { kind: "order", ...outcome }), response);
+    const again = open.isWritten && { detail: "the same order as before, which not all bolts have confirmed" };
+    this.record(extended(open.order, { kind: "order", ...again, ...outcome }), response);
   }
 
   /** Logs an event, and writes an entry for it unless its kind is in `unwrittenNotes`. */
@@ -254,7 +258,13 @@ function effectOf(writes: readonly Write[], drafts: readonly Draft[]): { row?: s
   if (draft?.type === "row") {
     const { header, body } = draft.draft;
     const row = rowIdOfPayload(encodeRow(header, body));
-    return body.kind === "policy" ? { row, detail: `version ${body.version}, tree ${body.tree}` } : { row };
+    if (body.kind === "pause") return { row, detail: pauseDetail(body) };
+    const back = drafts.map((one) =>
+      one.type === "row" && one.draft.body.kind === "rollback" ? `back to version ${one.draft.body.to}, ` : "",
+    );
+    return body.kind === "policy"
+      ? { row, detail: `version ${body.version}, ${back.join("")}tree ${body.tree}` }
+      : { row };
   }
   if (draft?.type === "enrollment-token") return { detail: `token ${sha256Hex(encodeEnrollmentToken(draft.token))}` };
   const last = draft ?? writes.findLast(({ type }) => type !== "setting");

@@ -61,6 +61,11 @@ export function isFreeze(pause: Freeze | Hold): pause is Freeze {
   return "pattern" in pause;
 }
 
+/** For the journal entry of an order, so that the end of a pause can be traced to its beginning. */
+export function pauseDetail({ begins, ends }: PauseRow): string {
+  return begins === null ? `ends ${ends.join(", ")}` : `id ${begins.id}`;
+}
+
 export function isInForce({ untilMs }: Pause, nowMs: number): boolean {
   return untilMs === null || nowMs < untilMs;
 }

@@ -4,7 +4,7 @@
  * other bolts, so they go on counting here alone.
  */
 import { cover } from "../../kernel/coverage.ts";
-import { isFreeze, isInForce, type PauseRow } from "../../roster/pause-rows.ts";
+import { isFreeze, isInForce, pauseDetail, type PauseRow } from "../../roster/pause-rows.ts";
 import { isStandalone } from "../../roster/view.ts";
 import type { CallId } from "../context.ts";
 import { whyNoWrites } from "../storage.ts";
@@ -21,11 +21,23 @@ export function addLocal(state: PausesState, body: PauseRow, call: CallId | null
   const begun = all.filter(
     ({ begins }) => begins !== null && isInForce(begins, ctx.world.wallMs - keptMs) && !body.ends.includes(begins.id),
   );
-  write(state, [...all.filter(({ begins }) => begins === null).slice(-endsKept), ...begun], call, ctx);
+  write(
+    state,
+    [...all.filter(({ begins }) => begins === null).slice(-endsKept), ...begun],
+    call,
+    ctx,
+    pauseDetail(body),
+  );
 }
 
-function write(state: PausesState, local: readonly LocalPause[], call: CallId | null, ctx: PausesContext): void {
-  ctx.store(listWrites("pauses", state.written, local), [], { type: "local", forCall: call, call, local });
+function write(
+  state: PausesState,
+  local: readonly LocalPause[],
+  call: CallId | null,
+  ctx: PausesContext,
+  entryDetail = "",
+): void {
+  ctx.store(listWrites("pauses", state.written, local), [], { type: "local", forCall: call, entryDetail, call, local });
   state.written = local;
 }
 
