@@ -30,6 +30,12 @@ export function waitsForText({ version, wave }: { readonly version: number; read
   return `Version ${version} is being rolled out, and this machine (wave ${wave}) has not received it or has reverted it.`;
 }
 
+/** `explained` is the version that the answer is about. */
+export function withheldText(withheld: number, explained: number | null): string {
+  const shown = explained === withheld ? "This is what it gets when that ends" : `It keeps version ${explained ?? 0}`;
+  return `This machine is frozen or held, and does not get version ${withheld}. ${shown}.`;
+}
+
 /** The line of a machine in a version and in the one before it, by their patterns. */
 export function linesText({
   lineBefore,

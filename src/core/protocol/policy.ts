@@ -384,6 +384,8 @@ export type PolicyAnswer =
       readonly isMatched: boolean;
       /** The candidate that the machine has yet to get, and its wave. All else is then of the base. */
       readonly waitsFor?: { readonly version: number; readonly wave: number };
+      /** The version that a freeze or hold keeps from the machine. */
+      readonly withheld?: number;
     } & Explanation)
   | {
       readonly type: "policy-status";

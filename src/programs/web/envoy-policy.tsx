@@ -9,6 +9,7 @@ import {
   unseenText,
   waitsForText,
   whyNoPolicy,
+  withheldText,
 } from "../../adapters/wording/explanation-text.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
@@ -22,7 +23,8 @@ type Explained = VerbAnswer<"config-explain">;
 const everyMs = 60_000;
 
 export function EnvoyPolicy({ hostname }: { hostname: string }): JSX.Element {
-  const key = `${hostname} ${status.value.value?.policy?.tree}`;
+  const { policy, rollout, pauses } = status.value.value ?? {};
+  const key = JSON.stringify([hostname, policy?.tree, rollout?.state, rollout?.wave, pauses?.freezes, pauses?.holds]);
   const explained = useLive(() => ask("config-explain", { envoy: hostname }), key, everyMs);
   const current = explained.value.value;
   const version = current?.version ?? null;
@@ -49,6 +51,7 @@ function Explanation({ of }: { of: Explained }): JSX.Element {
       )}
       {unseen !== null && <p class="state warn">{unseenText(unseen)}</p>}
       {of.waitsFor !== undefined && <p>{waitsForText(of.waitsFor)}</p>}
+      {of.withheld !== undefined && <p class="state warn">{withheldText(of.withheld, version)}</p>}
       {why !== null && (
         <p>
           <State shape="warn">No policy.</State> {why}

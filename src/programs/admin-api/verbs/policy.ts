@@ -315,9 +315,10 @@ const layer = z.string().exactOptional().describe("The layer of envoys.vgo that 
 
 const explainedSchema = answer("policy-explained", {
   machine: machineSchema,
-  version: z.number().nullable().describe("The version that this bolt serves; null without one."),
+  version: z.number().nullable().describe("The version that is explained; null if this bolt serves none."),
   unseen: z.number().nullable().describe("A later version that is not here yet."),
   isMatched: z.boolean().describe("Whether a line of the policy is for this machine."),
+  withheld: z.number().exactOptional().describe("The version that a freeze or hold keeps from the machine."),
   waitsFor: z
     .object({ version: z.number(), wave: z.number() })
     .exactOptional()

@@ -10,6 +10,7 @@ import {
   unseenText,
   waitsForText,
   whyNoPolicy,
+  withheldText,
 } from "../../../adapters/wording/explanation-text.ts";
 import { attachShow, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";
@@ -66,7 +67,7 @@ async function showExplanation(session: Session, envoy: string): Promise<void> {
 }
 
 function factsOf(explained: Explained): readonly HeadingLine[] {
-  const { machine, version, unseen, waitsFor, isMatched, line, otherLines, crates, hidden } = explained;
+  const { machine, version, unseen, waitsFor, withheld, isMatched, line, otherLines, crates, hidden } = explained;
   const lineText = (one: NonNullable<typeof line>): string => `${one.match} (${lineOriginText(one)})`;
   const others = isMatched ? "also matches, too late" : "comes close";
   const why = whyNoPolicy(explained);
@@ -76,6 +77,7 @@ function factsOf(explained: Explained): readonly HeadingLine[] {
     ["version", version === null ? "-" : String(version)],
     ...(unseen === null ? [] : [["unseen", unseenText(unseen)] as const]),
     ...(waitsFor === undefined ? [] : [["rollout", waitsForText(waitsFor)] as const]),
+    ...(withheld === undefined ? [] : [["withheld", withheldText(withheld, version)] as const]),
     ["line", why ?? (line === null ? "one matches" : lineText(line))],
     ...otherLines.map((one) => [others, lineText(one)] as const),
     ...crates.flatMap(({ name, resources, conditions = [], ...origin }): HeadingLine[] => [
@@ -84,6 +86,6 @@ function factsOf(explained: Explained): readonly HeadingLine[] {
     ]),
     ...(line !== null && crates.length === 0 ? [["crate", "none: its line names no crate"] as const] : []),
     ...(hidden === undefined ? [] : [["hidden", hidden] as const]),
-    ...(why === null || waitsFor !== undefined ? [] : [["next", next] as const]),
+    ...(why === null || (waitsFor ?? withheld) !== undefined ? [] : [["next", next] as const]),
   ];
 }

@@ -154,6 +154,20 @@ test("AC-2 a machine's crates are explained, enrolled or not, as far as the role
   expect((await api.cli("config explain 0123456789ab")).err).toContain("ENVOY_UNKNOWN");
 });
 
+test.each([[[]], [["east"]]])("a frozen hostname is explained by its frozen version, among %j", async (names) => {
+  const { api, publish } = spanner(...names);
+  await publish(stacks(1, "hunter2-one", "a"));
+  const [freeze] = (await api.ask("config-freeze", { pattern: "web*", reason: "sale" })).pauses;
+  expect(await api.ask("config-explain", { envoy: "web3.example.com" })).not.toHaveProperty("withheld");
+  await publish(stacks(2, "hunter2-one", "a"));
+  expect((await api.cli("config explain web3.example.com")).out).toMatch(/not get version 2[^]*port +line +1\n/u);
+  expect(await api.ask("config-explain", { envoy: "db1.example.com" })).toMatchObject({ version: 2 });
+  await api.ask("config-unfreeze", { freeze: freeze?.id });
+  expect((await api.cli("config explain web3.example.com")).out).toMatch(/^(?![^]*withheld)[^]*port +line +2\n/u);
+  const { entries } = await api.ask("audit-log", { verb: "freeze" });
+  expect(entries.map(({ detail }) => detail)).toEqual([`ends ${freeze?.id}`, `id ${freeze?.id}`]);
+});
+
 test("a standalone server explains a hostname that is not enrolled", async () => {
   const { api, publish } = spanner();
   await publish(stacks(1, "hunter2-one", "a"));
