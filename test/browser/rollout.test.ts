@@ -50,7 +50,7 @@ test("a halt shows with its cause, and the rollout is resumed, halted, freed of 
   await ann.confirm("The rollout is halted.");
   await ann.expectSound();
   await ann.close();
-  await ann.sees("an operator halted it on server east: latency is up");
+  await ann.sees("ann halted it on server east: latency is up");
   await ann.order("Resume", "The rollout goes on.");
   await server("west").end("SIGKILL");
   await ann.sees("it waits for west");
@@ -61,11 +61,14 @@ test("a halt shows with its cause, and the rollout is resumed, halted, freed of 
     await agent.enrollHere(await tokenOf(east, agent.hostname), waitTimeoutMs);
   }
   await ann.order("Go on without a bolt", "goes on without that bolt");
+  expectAnswer(await east.ask("config-freeze", { pattern: "a.*", reason: "inventory" }), "pause-ordered");
   await ann.begin("Abort", {});
+  await ann.sees("go back at once, unless they are frozen or held.");
   await ann.sees("left on machines: package figlet.");
   await ann.confirm("Published as version 4.");
   await ann.close();
   await ann.sees("Aborted in wave 1 of 3");
+  await ann.order("Unfreeze", "Ended:");
 
   await ann.begin("Freeze", { Reason: "<b>sale</b>", For: "3d" });
   await ann.sees("west cannot be reached");

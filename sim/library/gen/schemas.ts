@@ -1874,6 +1874,7 @@ export type Status = {
   };
   /** Only while one is running or halted. */ readonly rollout?: {
     readonly version: number;
+    /** It had finished, and a rollback has withdrawn its version. */ readonly isWithdrawn?: true;
     /** The version that machines keep until their wave; null before the first. */ readonly base: number | null;
     /** Set while this server lacks the version `base` or a file of it, and so refuses an abort. */ readonly lacksBase?: boolean;
     /** Set beside `lacksBase` until a fetch has failed. From then on, the history has `baseLack`. */ readonly isFetchingBase?: boolean;
@@ -1884,6 +1885,7 @@ export type Status = {
     /** The first twenty that stand, oldest first. */ readonly halts: ReadonlyArray<{
       readonly why: "failed" | "silent" | "restarting" | "taken-back" | "order";
       readonly bolt: string;
+      /** In the status of a rollout: who ordered it, if a journal says so. */ readonly by?: string;
       readonly wallMs: number;
       readonly wave: number;
       /** The first ten; none for an order. */ readonly hostnames: ReadonlyArray<string>;

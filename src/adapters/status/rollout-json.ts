@@ -64,6 +64,7 @@ const haltSchema = z
   .object({
     why: z.enum([...troubles, "order"]),
     bolt: z.string(),
+    by: z.string().exactOptional().describe("In the status of a rollout: who ordered it, if a journal says so."),
     wallMs: z.number(),
     wave: z.number(),
     hostnames: strings.describe("The first ten; none for an order."),
@@ -75,6 +76,7 @@ export type HaltJson = Json<typeof haltSchema>;
 
 const brief = {
   version: z.number(),
+  isWithdrawn: z.literal(true).exactOptional().describe("It had finished, and a rollback has withdrawn its version."),
   base,
   lacksBase: z
     .boolean()

@@ -19,9 +19,9 @@ export function clockText(ms: number, nowMs: number): string {
 }
 
 /** `halted in wave 2 of 4` */
-export function progressText({ state, wave, waveCount, pause }: RolloutBriefJson): string {
+export function progressText({ state, wave, waveCount, pause, isWithdrawn }: RolloutBriefJson): string {
   if (pause !== undefined) return `paused in wave ${wave} of ${waveCount}`;
-  if (state === "finished") return "finished";
+  if (state === "finished") return isWithdrawn ? "finished, and then rolled back" : "finished";
   return `${state === "superseded" ? "replaced by a later version" : state} in wave ${wave} of ${waveCount}`;
 }
 
@@ -96,7 +96,8 @@ export function waveStateText(wave: WaveJson, number: number, { halts }: Rollout
 /** Several halts may name one machine, and each names only its first ones. */
 function causersText(halts: readonly HaltJson[]): string {
   const [first, ...others] = new Set(halts.flatMap(({ hostnames }) => hostnames));
-  if (first === undefined) return halts.map(haltCauseOf).includes("restore") ? "a restored server" : "an operator";
+  const person = halts.find(({ by }) => by !== undefined)?.by ?? "an operator";
+  if (first === undefined) return halts.map(haltCauseOf).includes("restore") ? "a restored server" : person;
   return others.length > 0 || halts.some(({ machines }) => machines > 1) ? `${first} and others` : first;
 }
 
@@ -108,10 +109,10 @@ const troubleTexts: Readonly<Record<Exclude<HaltJson["why"], "order">, string>> 
 };
 
 /** `web7 and 1 more failed`. It quotes nothing that a machine said, so every role may read it. */
-export function haltText({ why, bolt, hostnames, machines, detail }: HaltJson): string {
+export function haltText({ why, bolt, by = "an operator", hostnames, machines, detail }: HaltJson): string {
   const cause = haltCauseOf({ why, detail });
   if (cause === "restore") return `the restored server ${bolt} halted it`;
-  if (why === "order") return `an operator halted it on server ${bolt}`;
+  if (why === "order") return `${by} halted it on server ${bolt}`;
   const what = cause === "sign-off" ? "signed off" : troubleTexts[why];
   return `${hostnames[0] ?? "a machine"}${machines > 1 ? ` and ${machines - 1} more` : ""} ${what}`;
 }

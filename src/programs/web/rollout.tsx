@@ -65,7 +65,9 @@ export function Rollout(props: {
       <div class="rollout-head">
         <p>
           <span role="status">
-            <State shape={shapes[rollout.state]}>{progress.charAt(0).toUpperCase() + progress.slice(1)}</State>
+            <State shape={shapes[rollout.isWithdrawn ? "aborted" : rollout.state]}>
+              {progress.charAt(0).toUpperCase() + progress.slice(1)}
+            </State>
           </span>{" "}
           <span class="muted">
             {halt !== undefined && (

@@ -1,12 +1,15 @@
 /**
- * Finds the person who published a version, for the field `by`. A version names only its bolt. The journal of that bolt
- * has the order, and other bolts keep its entries when it is gone.
+ * Finds the person who published a version or halted its rollout, for the field `by`. Both name only their bolt. The
+ * journal of that bolt has the order, and other bolts keep its entries when it is gone.
  */
 import { setTimeout } from "node:timers/promises";
 import { journalLimits, type EntryReport } from "../../../core/protocol/journal.ts";
 import { inTurns } from "../access/makers.ts";
 import type { AskBolt } from "../server-parts.ts";
-import type { ListedVersionJson as Version } from "../verbs/policy.ts";
+import type { ListedVersionJson } from "../verbs/policy.ts";
+
+/** A halt is sought like a version without a row and a tree. */
+type Version = Pick<ListedVersionJson, "row" | "author" | "version" | "tree" | "wallMs"> & { readonly isHalt?: true };
 
 /** A search that finds nothing is repeated after a pause, which doubles from the first of these to the second. */
 const pausesMs = { first: 2_000, longest: 300_000 } as const;
@@ -31,7 +34,7 @@ export class Publishers {
   }
 
   /** The versions with `by`, which is null where no journal that can be read says it. */
-  async addTo<One extends Version>(versions: readonly One[]): Promise<One[]> {
+  async addTo<One extends Version>(versions: readonly One[]): Promise<(One & { by: string | null })[]> {
     // One search at a time; it may find these versions too.
     if (this.#searching !== null) await this.#searching;
     if (this.#known.size > rememberedMax) this.#known.clear();
@@ -46,6 +49,11 @@ export class Publishers {
     return versions.map((one) => ({ ...one, by: this.#known.get(idOf(one))?.by ?? null }));
   }
 
+  async halterOf({ bolt, wallMs }: { readonly bolt: string; readonly wallMs: number }): Promise<string | null> {
+    const [halt] = await this.addTo([{ row: null, author: bolt, version: 0, tree: "", wallMs, isHalt: true }]);
+    return halt?.by ?? null;
+  }
+
   async #searchAll(versions: readonly Version[]): Promise<void> {
     const of = (bolt: string | null): Version[] => versions.filter(({ author }) => author === bolt);
     await inTurns([...new Set(versions.map(({ author }) => author))], (bolt) => this.#search(bolt, of(bolt)));
@@ -56,7 +64,7 @@ export class Publishers {
     const filter = {
       bolt,
       kind: "order",
-      verb: "policy",
+      verb: versions[0]?.isHalt ? "rollout-halt" : "policy",
       result: "done",
       actor: null,
       sinceMs: null,
@@ -96,7 +104,8 @@ function idOf({ row, version, wallMs }: Version): string {
  * A publish of the live policy again names its row too, but has no detail. A standalone server writes no row, and when
  * it founds a spanner or gets a standby, its last version becomes the first row without another order.
  */
-function isOrderOf({ row, wallMs }: Version, entry: EntryReport): boolean {
+function isOrderOf({ row, wallMs, isHalt }: Version, entry: EntryReport): boolean {
+  if (isHalt) return entry.wallMs === Math.floor(wallMs);
   return entry.row === null
     ? entry.wallMs <= wallMs && (row !== null || entry.wallMs === Math.floor(wallMs))
     : entry.row === row;

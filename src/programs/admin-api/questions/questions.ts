@@ -1,6 +1,7 @@
 /** Answers the questions for which one request to the bolt is not enough: those about journals, history and runs. */
 import type { RolloutJson } from "../../../adapters/status/rollout-json.ts";
 import type { AdminAnswer, AdminRequest } from "../../../core/protocol/admin.ts";
+import { haltCauseOf } from "../../../core/protocol/halt-cause.ts";
 import type { AskBolt } from "../server-parts.ts";
 import { unfilteredJson, type AnswerJson, type VerbAnswer } from "../verbs.ts";
 import { JournalPages, searchNotes } from "./journal-pages.ts";
@@ -48,16 +49,24 @@ export class Questions {
     const json = unfilteredJson(answer);
     if (json.answer === "policy-history") return { ...json, versions: await this.#publishers.addTo(json.versions) };
     if (json.answer === "rollout" && json.rollout !== null)
-      return { ...json, rollout: { ...json.rollout, by: await this.#publisherOf(json.rollout) } };
+      return { ...json, rollout: await this.#withHistory(json.rollout) };
     if (json.answer !== "policy-changes") return json;
     const [version = json.version] = await this.#publishers.addTo([json.version]);
     return { ...json, version };
   }
 
-  async #publisherOf({ version, row }: RolloutJson): Promise<string | null> {
+  /** Adds who published and who halted it, and whether it was rolled back after its finish. */
+  async #withHistory(rollout: RolloutJson): Promise<RolloutJson> {
+    const { version, row, state } = rollout;
     const history = unfilteredJson(await this.#ask("journal", { type: "config-history" }));
     const versions = history.answer === "policy-history" ? history.versions : [];
     const [named] = await this.#publishers.addTo(versions.filter((one) => one.version === version && one.row === row));
-    return named?.by ?? null;
+    const halts = [];
+    for (const halt of rollout.halts) {
+      const by = haltCauseOf(halt) === "order" ? await this.#publishers.halterOf(halt) : null;
+      halts.push(by === null ? halt : { ...halt, by });
+    }
+    const isWithdrawn = state === "finished" && named?.setbacks?.includes("withdrawn") === true;
+    return { ...rollout, halts, by: named?.by ?? null, ...(isWithdrawn && { isWithdrawn }) };
   }
 }

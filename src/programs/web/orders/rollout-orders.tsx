@@ -88,7 +88,8 @@ function abort({ version, base, lacksBase }: RolloutJson): OrderDefinition<"roll
           <b>
             Version {base} will be published again, as version {answer.version}.
           </b>{" "}
-          The machines that have version {version} go back at once.
+          The machines that have version {version} go back at once
+          {answer.pauses === undefined ? "." : ", unless they are frozen or held."}
         </p>
         <Withdrawn by={answer} />
         <KeptBack by={answer.pauses} />
