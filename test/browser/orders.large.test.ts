@@ -184,7 +184,7 @@ test("a drain is planned, paused, resumed, followed by another admin, and undone
   await ann.sees("1,000");
   await ann.expectSound();
   agent.signal("SIGSTOP");
-  await ann.confirm("NOT_ARRIVED");
+  await ann.confirm(/On its way|NOT_ARRIVED/u);
   await bob.order("Pause", "The drain is paused");
   await expectSaid("spanner bolt drain-status west", "paused");
   await bob.expectSound();

@@ -1,7 +1,7 @@
 /** Envoys as table rows, with lines below the table for the sources of an answer. */
 import type { EnvoyJson, SourceJson } from "../status/envoy-json.ts";
 import { ageText, countText, shortId } from "../wording/amount-text.ts";
-import { policyRemark } from "../wording/applied-text.ts";
+import { policyRemark, shownState } from "../wording/applied-text.ts";
 import type { Tone } from "./colors.ts";
 import type { Column, HeadingLine } from "./listing.ts";
 import { ageColumn } from "./moments.ts";
@@ -27,9 +27,7 @@ const rowColumns: readonly Column<EnvoyJson>[] = [
   {
     name: "REACHABILITY",
     of: ({ reachability }) => reachability,
-    // Without its bolt, nobody would notice that a machine has gone offline.
-    brief: ({ reachability, unserved }) =>
-      unserved !== undefined && reachability === "online" ? "unknown" : reachability,
+    brief: (envoy) => shownState(envoy).reachability,
     tone: reachabilityTone,
   },
   ageColumn("LAST RUN", ({ lastRunMs }) => (lastRunMs === 0 ? null : lastRunMs)),
@@ -83,11 +81,9 @@ export function ownNameColumns<Row>(
 }
 
 /** For scripts, the policy state adds no blank, which would shift the later columns. */
-function remarkOf(
-  { misplaced, agent, duplicate, moving, policyState, status, unserved, pauses }: EnvoyJson,
-  isForPeople: boolean,
-  movingText = "moving",
-): string {
+function remarkOf(envoy: EnvoyJson, isForPeople: boolean, movingText = "moving"): string {
+  const { misplaced, agent, duplicate, moving, status, unserved, pauses } = envoy;
+  const { policyState } = isForPeople ? shownState(envoy) : envoy;
   const lost = unserved && unservedText(unserved).replaceAll(" ", isForPeople ? " " : "-");
   const remarks = [
     ...(lost ? [lost] : moving ? [movingText] : misplaced ? ["misplaced"] : []),

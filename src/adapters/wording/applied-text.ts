@@ -1,13 +1,54 @@
 /** How far the live policy has got, in the words of the terminal and the pages. */
 import type { PolicyState, PolicyStateCounts } from "../../core/fleet-model/policy-state.ts";
 import { isFailing, type EnvoyStatus } from "../../core/fleet-model/run.ts";
+import type { Unserved } from "../../core/protocol/unserved.ts";
 import { countText, namesText } from "./amount-text.ts";
 import type { UnableMachines } from "../../core/protocol/policy.ts";
 import { assertionNeeds } from "../../core/policy/assertion.ts";
 
-/** A machine's state; null for `applied`, which needs no remark. */
-const policyRemarks: Readonly<Record<PolicyState, string | null>> = {
+/** The machines that have run the live policy, and could apply nothing. To people, that is not "applied". */
+export const failedOnLive = { policyState: "applied", status: "failed" } as const;
+
+export interface ShownState {
+  /** Without its bolt, nobody would notice that a machine has gone offline. */
+  readonly reachability: "online" | "offline" | "unknown";
+  readonly policyState: PolicyState | "not-applied";
+}
+
+/** The state of one machine as the pages, their export and vigocli tell it to people. JSON has what was last reported. */
+export function shownState(envoy: {
+  readonly reachability: "online" | "offline";
+  readonly policyState: PolicyState;
+  readonly status: EnvoyStatus;
+  readonly unserved?: Unserved;
+}): ShownState {
+  const { reachability, policyState, status, unserved } = envoy;
+  const isFailed = policyState === failedOnLive.policyState && status === failedOnLive.status;
+  return {
+    reachability: reachability === "online" && unserved !== undefined ? "unknown" : reachability,
+    policyState: isFailed ? "not-applied" : policyState,
+  };
+}
+
+/** Counts and filters go by the reported state, so the name of one says what else `shownState` may make of it. */
+export function countedStateText(state: string, failed: number, isUnsure: boolean): string {
+  if (state === "online" && isUnsure) return "online or unknown";
+  return state === failedOnLive.policyState && failed > 0 ? "applied or failed" : state;
+}
+
+/** Whether a status has a bolt that is silent or gone, and whose machines are still listed. */
+export function hasUnserved(status: {
+  readonly bolts: readonly { readonly marks: readonly string[] }[];
+  readonly unserved?: readonly unknown[];
+}): boolean {
+  const { bolts, unserved = [] } = status;
+  return unserved.length > 0 || bolts.some(({ marks }) => marks.includes("stale") && marks.includes("link down"));
+}
+
+/** Null for `applied`, which needs no remark. */
+const policyRemarks: Readonly<Record<ShownState["policyState"], string | null>> = {
   applied: null,
+  "not-applied": "not applied",
   pending: "pending",
   "no-policy": "no policy",
   unknown: "policy not known",
@@ -15,25 +56,8 @@ const policyRemarks: Readonly<Record<PolicyState, string | null>> = {
 };
 
 /** A failing machine may have had its wave and taken the version back, which its row does not tell. */
-export function policyRemark(state: PolicyState, status: EnvoyStatus): string | null {
+export function policyRemark(state: ShownState["policyState"], status: EnvoyStatus): string | null {
   return state === "waiting" && isFailing(status) ? "reverted the new version or waits for it" : policyRemarks[state];
-}
-
-/** The machines that have run the live policy, and could apply nothing. To people, that is not "applied". */
-export const failedOnLive = { policyState: "applied", status: "failed" } as const;
-
-/** The state of one machine as people are told it. */
-export function shownPolicyState(envoy: {
-  readonly policyState: PolicyState;
-  readonly status: EnvoyStatus;
-}): PolicyState | "failed" {
-  const { policyState, status } = envoy;
-  return policyState === failedOnLive.policyState && status === failedOnLive.status ? "failed" : policyState;
-}
-
-/** Names a counted state. The count of `applied` includes the machines of `failedOnLive`, as its filter does. */
-export function countedStateText(state: string, failed: number): string {
-  return state === failedOnLive.policyState && failed > 0 ? "applied or failed" : state;
 }
 
 /** "applied on 2 of 6 machines; 3 pending, 1 with no policy". `failed` counts the machines of `failedOnLive`. */

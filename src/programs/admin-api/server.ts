@@ -277,7 +277,7 @@ function addVerb(app: FastifyInstance, name: VerbName, options: Guarded, opens: 
       const actor = method === "GET" ? undefined : callers.get(request)?.actor;
       const refusal =
         statusCode < 500 ? ({ code: "REQUEST_INVALID", message: "The input was not valid." } as const) : broken;
-      if (actor === undefined) return;
+      if (actor === undefined || !isJournaled(name, request.body ?? {})) return;
       await recordOrder(options.ask, orderOf(name, request.params as object, actor, options.tokens), refusal);
     },
     handler: async (request, reply) => {

@@ -3,7 +3,7 @@ import type { FastifySchema } from "fastify";
 import { z } from "zod";
 import { validateValue, type PathComplaint } from "../../adapters/yaml/complaints.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
-import { apiDescription } from "./http/http-errors.ts";
+import { apiDescription } from "./words.ts";
 import { verbs, type VerbName } from "./verbs.ts";
 
 /** Carries a refusal through fastify's validation. */

@@ -9,6 +9,9 @@ export const envoyWords = {
   sort: ["hostname", "status", "drift", "reachability", "policy", "last-run"],
 } as const;
 
+/** The next step in refusals of requests. Terminal and pages leave it out. */
+export const apiDescription = "every request is described at /api/v1/openapi.json";
+
 export const tokenLifetime = { min: "1s", max: "3650d", usual: "90d" } as const;
 
 /** An answer has this header if the token of its request ends soon. It gives the seconds that are left. */

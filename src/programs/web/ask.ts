@@ -1,9 +1,12 @@
 /** Asks this bolt over the same REST API as vigocli, by the session of this browser. */
 import type { RefusalCode } from "../../core/kernel/refusal.ts";
+import { roleRefusal, type Role } from "../../core/protocol/access.ts";
+import { routes } from "../admin-api/gen/routes.ts";
 import { fillPath, queryOf } from "../admin-api/verb-address.ts";
 import type { AnswerJson, VerbAnswer, VerbInput, VerbName } from "../admin-api/verbs.ts";
 import type { RefusedJson } from "../admin-api/verbs/refusal.ts";
 import { planHeader, type PageOrder, type PageSession } from "../admin-api/web/page-orders.ts";
+import { apiDescription } from "../admin-api/words.ts";
 import { setClock } from "./clock.ts";
 import { printable } from "./printable.ts";
 
@@ -17,19 +20,25 @@ const headers = { "vigo-page": "1" };
 export class RefusedByServer extends Error {
   override readonly name = "RefusedByServer";
   readonly code: RefusalCode;
+  /** Without a full stop. */
   readonly next: string | undefined;
   readonly retryAfterS: number | undefined;
 
-  constructor({ refusal }: RefusedJson) {
+  constructor({ refusal }: Pick<RefusedJson, "refusal">) {
     super(refusal.message);
     this.code = refusal.code;
-    this.next = refusal.next;
+    this.next = refusal.next === apiDescription ? undefined : refusal.next?.replace(/\.$/u, "");
     this.retryAfterS = refusal.retryAfterS;
   }
 
   /** The question itself is wrong, so asking again is of no use. */
   get isFinal(): boolean {
     return this.code === "REQUEST_INVALID" || this.code === "PATTERN_INVALID" || this.code === "CURSOR_INVALID";
+  }
+
+  /** What was asked for does not exist, so an earlier answer is no longer true. */
+  get isGone(): boolean {
+    return this.code.endsWith("_UNKNOWN");
   }
 }
 
@@ -51,16 +60,27 @@ export function askBy<Value>(by: Answerer, question: () => Promise<Value>): Prom
   }
 }
 
-/** Rejects with `RefusedByServer`, or with a TypeError when the server cannot be reached. */
+/** The role of the session, as `askSession` last found it. */
+let role: Role | undefined;
+
+/**
+ * Rejects with `RefusedByServer`, or with a TypeError when the server cannot be reached. A request above the user's
+ * role is refused here, because the server would write it into the audit log.
+ */
 export async function ask<Name extends VerbName>(name: Name, query: Query<Name>): Promise<VerbAnswer<Name>> {
   const { path, rest } = fillPath(name, query);
   const address = path + queryOf(Object.fromEntries(Object.entries(rest).filter(([, value]) => value !== "")));
   if (answerer !== null) return accepted(await answerer(address));
+  const needed = routes[name].role;
+  const refusal = needed === "viewer" ? null : roleRefusal(role ?? (await askSession()).role, needed);
+  if (refusal !== null) throw new RefusedByServer({ refusal });
   return signedInAnswer(await fetch(`/api/v1${address}`, { headers }));
 }
 
 export async function askSession(): Promise<PageSession> {
-  return signedInAnswer(await fetch("/api/v1/web/session", { headers }));
+  const session = await signedInAnswer<PageSession>(await fetch("/api/v1/web/session", { headers }));
+  role = session.role;
+  return session;
 }
 
 /** The page sends an order again when it has no answer after this time. */
@@ -89,9 +109,10 @@ function signedInAnswer<Answer>(response: Response): Promise<Answer> {
   return leaves ? signInAgain() : answerIn(response);
 }
 
-/** Signs in with a token, or with the code of a link. */
-export async function signIn(proof: { readonly token: string } | { readonly code: string }): Promise<void> {
-  const body = JSON.stringify(proof);
+/** Signs in with a token, or with a link of `vigocli web`. */
+export async function signIn(proof: string): Promise<void> {
+  const [, code] = proof.split("/sign-in#");
+  const body = JSON.stringify(code === undefined ? { token: proof } : { code });
   await answerIn(
     await fetch("/api/v1/web/session", {
       method: "POST",
@@ -106,8 +127,9 @@ export function keepSession(): void {
   setInterval(() => void fetch("/api/v1/web/session", { headers }).catch(() => undefined), 300_000);
 }
 
+/** Rejects as `ask` does; the session then goes on. */
 export async function signOut(): Promise<void> {
-  await fetch("/api/v1/web/session", { method: "DELETE", headers });
+  await answerIn(await fetch("/api/v1/web/session", { method: "DELETE", headers }));
   location.assign("/sign-in");
 }
 

@@ -11,8 +11,9 @@ import { optionText } from "./command.ts";
 import { linkOf } from "./counters.tsx";
 import { resultOf, What, type Entry } from "./journal-entry.tsx";
 import { MachineField } from "./machine-field.tsx";
-import { Head, State, Waiting } from "./parts.tsx";
+import { Head, Waiting } from "./parts.tsx";
 import { printable } from "./printable.ts";
+import { sinceMsOf, UnreadSince } from "./run-parts.tsx";
 import { status } from "./shell.tsx";
 import { Table, type Column } from "./table.tsx";
 import { follow, show, view } from "./view.ts";
@@ -26,13 +27,12 @@ const verbChoices = {
 };
 /** A search for a machine or a bolt reads all journals to their ends, so it is not followed each second. */
 const searchEveryMs = 30_000;
-const unitsMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 
 const chosen = (name: string): string | null => view.value.get(name)?.trim() || null;
 
 export function Audit(): JSX.Element {
   const since = chosen("since");
-  const sinceMs = useMemo(() => momentOf(since), [since]);
+  const sinceMs = useMemo(() => sinceMsOf(since, serverNowMs()), [since]);
   const subjects = { envoy: chosen("envoy"), about: chosen("about") };
   const query = { actor: chosen("actor"), verb: chosen("verb"), ...subjects, cursor: chosen("cursor"), sinceMs };
   const isSearch = (subjects.envoy ?? subjects.about) !== null;
@@ -59,7 +59,7 @@ export function Audit(): JSX.Element {
         <MachineField />
         <Choice name="about" label="Bolt" groups={{ Bolts: bolts.map(({ id, name }) => [id, name]) }} />
         <Typed name="since" label="Since" example="such as 1h or 7d" />
-        {since !== null && sinceMs === null && <State shape="warn">Not filtered by time: write 30m, 1h or 7d.</State>}
+        <UnreadSince since={since} />
       </div>
       {current?.notes?.map((note) => (
         <p key={note} class="muted">
@@ -120,11 +120,6 @@ function Choice(props: {
       </select>
     </label>
   );
-}
-
-function momentOf(since: string | null): number | null {
-  const [, count, unit = ""] = /^(\d{1,6})([smhd])$/u.exec(since ?? "") ?? [];
-  return count === undefined ? null : Math.max(0, serverNowMs() - Number(count) * (unitsMs[unit] ?? 0));
 }
 
 function choose(name: string, text: string): void {

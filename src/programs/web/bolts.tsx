@@ -11,6 +11,7 @@ import { Notices } from "./overview.tsx";
 import { Age, Blank, Cli, Definitions, Head, Loading, ShareBar, State, countOf } from "./parts.tsx";
 import { status } from "./shell.tsx";
 import { Action } from "./orders/action.tsx";
+import { isSilent } from "./orders/bolt-orders.tsx";
 import { addBolt } from "./orders/enrollment-orders.tsx";
 import { RebalanceActions } from "./orders/moves.tsx";
 import { Pair } from "./pair.tsx";
@@ -24,7 +25,7 @@ export function Bolts(): JSX.Element {
   const current = status.value.value;
   if (current === null)
     return <Loading title="Bolts" cli={cli} columns={["Bolt", "State", "Last seen", "Envoys"]} about={status} />;
-  const online = current.bolts.filter((bolt) => boltState(bolt).shape === "good").length;
+  const online = current.bolts.filter((bolt) => !isSilent(bolt) && !bolt.marks.includes("link down")).length;
   const count = countText(current.bolts.length, "bolt");
   return (
     <>

@@ -1,11 +1,13 @@
 /** Shows which bolt reaches which, to tell a failed bolt from a failed network. It asks all bolts, so not often. */
 import type { JSX } from "preact";
+import { useEffect } from "preact/hooks";
 import { ageText, countText } from "../../adapters/wording/amount-text.ts";
 import { boltState } from "../../adapters/status/bolt-state.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
-import { live, type Live } from "./live.ts";
+import { live } from "./live.ts";
 import { Age, State, Trouble, Waiting } from "./parts.tsx";
+import { status } from "./shell.tsx";
 
 const everyMs = 10_000;
 /** With more bolts than this, a table of all pairs is too large to read. */
@@ -14,26 +16,28 @@ const tableMax = 20;
 type Views = VerbAnswer<"views">;
 type View = Views["views"][number];
 
-let asked: Live<Views> | undefined;
+const answer = live(() => ask("views", {}), everyMs);
 
 export function Connectivity(): JSX.Element {
-  const views = (asked ??= live(() => ask("views", {}), everyMs));
-  const current = views.value.value;
+  const current = answer.value.value;
+  // The table above must not know of a change before this one.
+  const marks = status.value.value?.bolts.map((bolt) => bolt.marks.join()).join(";");
+  useEffect(() => void (current !== null && answer.again()), [marks]);
   return (
     <section class="part" id="sight">
       <header>
         <h2>Connectivity between bolts</h2>
         {current !== null && (
           <span class="muted">
-            Time since last heartbeat. Checked <Age ageMs={0} atMs={views.atMs.value} /> ago,{" "}
+            Time since last heartbeat. Checked <Age ageMs={0} atMs={answer.atMs.value} /> ago,{" "}
             {current.views.filter(({ sight }) => sight !== null).length} of {countText(current.views.length, "bolt")}{" "}
             responded.
           </span>
         )}
-        <Trouble about={views} />
+        <Trouble about={answer} />
       </header>
       {current === null ? (
-        <Waiting columns={4} about={views} />
+        <Waiting columns={4} about={answer} />
       ) : current.views.length > tableMax ? (
         <Off of={current} />
       ) : (
@@ -90,8 +94,15 @@ function Cell({ view, bolt }: { view: View; bolt: string }): JSX.Element {
   const seen = view.sight?.bolts.find(({ id }) => id === bolt);
   if (seen === undefined) return <td class="muted">–</td>;
   const { shape } = boltState(seen);
-  const text = seen.ageMs === null ? "never" : ageText(seen.ageMs);
-  return <td>{shape === "good" ? text : <State shape={shape}>{text}</State>}</td>;
+  if (shape === "good") return <td>{ageText(seen.ageMs)}</td>;
+  // While no heartbeat comes, its age goes on growing between two checks.
+  const isGrowing = seen.marks.includes("stale") || seen.marks.includes("stopping");
+  const age = isGrowing ? <Age ageMs={seen.ageMs ?? 0} atMs={answer.atMs.value} /> : ageText(seen.ageMs);
+  return (
+    <td>
+      <State shape={shape}>{seen.ageMs === null ? "never" : age}</State>
+    </td>
+  );
 }
 
 /** For a large spanner: lists only the pairs in which one bolt sees a problem with the other. */

@@ -6,7 +6,7 @@
 import type { JSX } from "preact";
 import type { Shape, Counters } from "../../adapters/status/bolt-state.ts";
 import type { EnvoyJson } from "../../adapters/status/envoy-json.ts";
-import { countedStateText } from "../../adapters/wording/applied-text.ts";
+import { countedStateText, hasUnserved } from "../../adapters/wording/applied-text.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { Definitions, Mix, State, countOf } from "./parts.tsx";
 import { status } from "./shell.tsx";
@@ -38,7 +38,7 @@ const shapes: Readonly<Record<string, Shape>> = {
   diverged: "warn",
   offline: "gone",
   pending: "moves",
-  "not applied": "fail",
+  "not-applied": "fail",
   "no-policy": "warn",
   unknown: "none",
   waiting: "none",
@@ -78,6 +78,7 @@ const axes = [
 /** `at` is the page of envoys that the parts lead to. Until there are `counts`, the axes only keep their place. */
 export function Axes({ counts, at }: { counts: Counts | null; at: string }): JSX.Element {
   const chosen = view.value;
+  const isUnsure = status.value.value !== null && hasUnserved(status.value.value);
   return (
     <section class={at === location.pathname ? "axes brief" : "axes"} aria-label="Envoys by state">
       {axes.map(([title, axis, values]) => {
@@ -85,7 +86,7 @@ export function Axes({ counts, at }: { counts: Counts | null; at: string }): JSX
         const parts = values
           .map((value) => ({
             value,
-            word: countedStateText(value, counts?.status.failed ?? 0).replace("-", " "),
+            word: countedStateText(value, counts?.status.failed ?? 0, isUnsure).replace("-", " "),
             shape: shapes[value] ?? "good",
             count: known[value] ?? 0,
           }))

@@ -61,7 +61,7 @@ export function Enrollment(): JSX.Element {
           <>
             <Silent names={missing} />
             <Table
-              rows={vouchers.filter(({ isRevoked }) => showsAll || !isRevoked)}
+              rows={vouchers.filter((token) => showsAll || tokenState(token) === "open")}
               columns={tokenColumns(missing)}
               empty="No tokens."
             />

@@ -18,11 +18,12 @@ import { EnvoyFacts } from "./envoy-facts.tsx";
 import { EnvoyOrders } from "./subject-orders.tsx";
 import { When } from "./when.tsx";
 import { Pauses } from "./pauses.tsx";
+import { ShortName } from "./machine-field.tsx";
 import { MachineName } from "./machine-name.tsx";
 import { knownNames } from "../../adapters/wording/machine-text.ts";
 import type { OwnNames } from "../../core/fleet-model/packed-facts.ts";
 import { hasEphemeralForm } from "../../core/pattern/ephemeral.ts";
-import { shownPolicyState } from "../../adapters/wording/applied-text.ts";
+import { shownState } from "../../adapters/wording/applied-text.ts";
 import { downloadText } from "../../adapters/wording/download-text.ts";
 
 const historyRows = 20;
@@ -111,7 +112,14 @@ function WithoutRecord({ id, envoy, run, runs }: Answers): JSX.Element {
   const kept = run.value.value?.run;
   if (kept === undefined || envoy.trouble.value?.refusal?.code !== "ENVOY_UNKNOWN") {
     const cli = commandFor("vigocli envoys show", id);
-    return <Loading title="Envoy" cli={cli} columns={["Outcome", "Resource"]} about={envoy} />;
+    return (
+      <>
+        <Loading title="Envoy" cli={cli} columns={["Outcome", "Resource"]} about={envoy} />
+        {envoy.trouble.value?.refusal?.isGone === true && (
+          <ShortName text={id} to={(name) => `/envoys/${name}${location.search}`} />
+        )}
+      </>
+    );
   }
   // An ordinary hostname may have passed to another machine.
   const name = kept.hostname !== null && hasEphemeralForm(kept.hostname) ? kept.hostname : kept.envoy;
@@ -323,7 +331,7 @@ function History(props: { runs: Live<VerbAnswer<"runs">>; at: number; keeper: st
 
 const policyTexts = {
   applied: "applied",
-  failed: "not applied: its last run could apply none of it",
+  "not-applied": "not applied: its last run could apply none of it",
   waiting: "waiting: a rollout is under way, and it has not got the new version or has taken it back",
   pending: "pending: it has not run what the live policy gives it",
   "no-policy": "none: no line matches its hostname",
@@ -341,7 +349,7 @@ function Details({ of }: { of: Envoy }): JSX.Element {
         of={[
           ["Placed", `${why}${misplaced ? ", not where its hostname belongs" : ""}`],
           ["Drift", <EnvoyState of={drift} />],
-          ["Policy", policyTexts[shownPolicyState(of.envoy)]],
+          ["Policy", policyTexts[shownState(of.envoy).policyState]],
           ["Public key", <code title={envoy}>{envoy.slice(0, 10)}</code>],
           ["Placement", `${fence}.${generation}`],
           [

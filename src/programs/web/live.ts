@@ -2,7 +2,7 @@
  * Keeps the data on a page up to date. A component wraps its REST query, the "question", in `live` or `useLive`, and
  * reads the newest answer from a signal. Normally the server sends changes over a WebSocket (feed.ts). Without that
  * socket the question is polled over HTTP every few seconds, and ever more rarely while the server cannot be reached. A
- * hidden page asks nothing. After a failure the last answer stays, with its age.
+ * hidden page asks nothing. After a failure the last answer stays, with its age, unless its subject is gone.
  */
 import { signal, type ReadonlySignal } from "@preact/signals";
 import { useLayoutEffect, useMemo } from "preact/hooks";
@@ -194,6 +194,7 @@ class Asked<Value> implements Live<Value> {
       const refusal = caught instanceof RefusedByServer ? caught : null;
       const sinceMs = this.trouble.value?.sinceMs ?? performance.now();
       this.trouble.value = { refusal, sinceMs, retryAtMs: performance.now() + waitMs };
+      if (refusal?.isGone === true) this.#value.value = null;
       if (refusal?.isFinal === true) this.leave();
       return waitMs;
     }

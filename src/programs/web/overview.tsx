@@ -7,8 +7,6 @@ import { Blank, Head, Loading, Part, State, amountOf } from "./parts.tsx";
 import { status } from "./shell.tsx";
 import { Basis } from "./basis.tsx";
 import { FenceAction, isSilent } from "./orders/bolt-orders.tsx";
-import { allows } from "../../core/protocol/access.ts";
-import { session } from "./session.ts";
 import { Trend } from "./trend.tsx";
 import { Pair } from "./pair.tsx";
 import { listedTotal } from "../../adapters/status/unserved-json.ts";
@@ -19,8 +17,6 @@ export function Overview(): JSX.Element {
     return <Loading title="Overview" cli="vigocli spanner status" columns={["Needs attention"]} about={status} />;
   const total = listedTotal(current);
   const isExpected = total.failed + total.degraded > 0;
-  // The bolts know of a failure a heartbeat before their counts show it.
-  const mayAsk = total.envoys > 0 && allows(session.value.value?.role ?? "viewer", "operator");
   return (
     <>
       <Head
@@ -34,7 +30,8 @@ export function Overview(): JSX.Element {
         about={status}
       />
       <Notices notices={noticesOf(current)} />
-      {(isExpected || mayAsk) && <Failures isExpected={isExpected} />}
+      {/* The bolts know of a failure a heartbeat before their counts show it. */}
+      {total.envoys > 0 && <Failures isExpected={isExpected} />}
       {total.envoys === 0 ? <NoEnvoys /> : <Axes counts={countsOf(total)} at="/envoys" />}
       {total.envoys > 0 && <Trend />}
       <Pair status={current} />

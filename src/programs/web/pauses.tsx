@@ -28,11 +28,11 @@ export function Pauses({ of }: { of: readonly PauseJson[] }): JSX.Element | null
       title="Freezes and holds"
       note={of.length > listedMax && `the first ${listedMax}; see vigocli config freezes and vigocli envoys holds`}
     >
-      <table>
-        <Headings of={{ Machines: "", Reason: "", Ends: "", Order: "" }} />
+      <table class="outcomes">
+        <Headings of={{ Machines: "", "Reason and end": "", Order: "" }} />
         <tbody>
           {of.slice(0, listedMax).map((pause) => (
-            <Row key={`${pause.envoy} ${pause.id}`} of={pause} />
+            <Row key={`${pause.envoy} ${pause.id}`} of={pause} all={of} />
           ))}
         </tbody>
       </table>
@@ -40,7 +40,7 @@ export function Pauses({ of }: { of: readonly PauseJson[] }): JSX.Element | null
   );
 }
 
-function Row({ of }: { of: PauseJson }): JSX.Element {
+function Row({ of, all }: { of: PauseJson; all: readonly PauseJson[] }): JSX.Element {
   const { kind, envoy, by, reason, untilMs, state } = of;
   const name = <Name>{machinesText(of)}</Name>;
   return (
@@ -53,17 +53,14 @@ function Row({ of }: { of: PauseJson }): JSX.Element {
         {reason}{" "}
         <span class="muted">
           by {by}
-          {kind === "freeze" && `, id ${of.id}`}
+          {kind === "freeze" && `, id ${of.id}`}; ends <When ms={untilMs} none="by an order" />
         </span>
-      </td>
-      <td>
-        <When ms={untilMs} none="by an order" />
       </td>
       <td>
         {kind === "own-hold" ? (
           <span class="muted">vigo release on the machine</span>
         ) : envoy === undefined ? (
-          <Action order={unfreeze(of)} />
+          <Action order={unfreeze(of, all)} />
         ) : (
           <Action order={release(of, envoy)} />
         )}
@@ -155,14 +152,17 @@ const ending = {
   objection: ({ pauses }: VerbAnswer<"config-freeze">) => (pauses.length === 0 ? "It has ended already." : null),
 };
 
-function unfreeze(pause: PauseJson): OrderDefinition<"config-unfreeze"> {
+function unfreeze(pause: PauseJson, all: readonly PauseJson[]): OrderDefinition<"config-unfreeze"> {
+  // The pattern says more in the audit log than the id, but would end all freezes that have it.
+  const isOnly = all.filter(({ kind, machines }) => kind === "freeze" && machines === pause.machines).length === 1;
+  const which = isOnly ? pause.machines : pause.id;
   return {
     ...ending,
     verb: "config-unfreeze",
     label: "Unfreeze",
     subject: machinesText(pause),
-    input: () => ({ freeze: pause.id }),
-    command: () => `vigocli config unfreeze ${pause.id}`,
+    input: () => ({ freeze: which }),
+    command: () => commandFor("vigocli config unfreeze", which),
     preview: (answer) => (
       <Outcome of={answer} says="These will get the live version, unless another freeze has them:" />
     ),

@@ -158,10 +158,12 @@ function Applied(): JSX.Element | null {
   const counts = useLive(() => ask("envoy-counts", {}), "").value.value;
   const failed = useLive(() => ask("envoy-counts", failedOnLive), "").value.value?.status.failed;
   if (counts === null) return null;
-  const { policyState, complete } = counts;
+  const { policyState, status, complete } = counts;
+  const failing = status.failed + status.degraded;
   return (
     <>
-      It is {appliedText(policyState, failed ?? counts.status.failed)}.{" "}
+      It is {appliedText(policyState, failed ?? status.failed)}.{" "}
+      {failing > 0 && <a href="/envoys?status=failed,degraded">Failing: {countText(failing, "machine")}.</a>}{" "}
       {!complete && <b>The machines of some bolts are missing or out of date. </b>}
       {policyState.pending > 0 && <a href="/envoys?policyState=pending">Which machines lag?</a>}{" "}
       {policyState["no-policy"] > 0 && <a href="/envoys?policyState=no-policy">Which have no policy?</a>}
@@ -262,7 +264,8 @@ function rollBack(chosen: Version, known: Versions): OrderDefinition<"config-rol
         ? "The machines that it changes are being pushed."
         : "Machines get it at their next check-in.";
       const when = answer.rollout === undefined ? atOnce : "Machines get it wave by wave.";
-      return `Published as version ${answer.version}. ${when} ${stacksNote}`;
+      const kept = answer.pauses === undefined ? "" : " Those that are frozen or held keep their version.";
+      return `Published as version ${answer.version}. ${when}${kept} ${stacksNote}`;
     },
   };
 }
@@ -270,11 +273,12 @@ function rollBack(chosen: Version, known: Versions): OrderDefinition<"config-rol
 function RollbackPreview({ of }: { of: VerbAnswer<"config-rollback"> }): JSX.Element {
   const behind = of.behind?.machines ?? [];
   const warning = setbackWarning(of);
+  const toAll = of.pauses === undefined ? "to all machines" : "without waves";
   return (
     <>
       <p>
         <b>
-          It will be published {of.rollout === undefined ? "to all machines" : "in waves"} as version {of.version}.
+          It will be published {of.rollout === undefined ? toAll : "in waves"} as version {of.version}.
         </b>
       </p>
       {warning !== null && <p class="state warn">{warning}</p>}
@@ -348,7 +352,8 @@ function History(props: {
 }
 
 function HistoryRow(props: { of: Version; all: readonly Version[]; chosen: string | null }): JSX.Element {
-  const { version, wallMs, comment, commit, isMissing, refusedFor, setbacks } = props.of;
+  const { version, wallMs, comment, commit, isMissing, refusedFor, setbacks, rollback } = props.of;
+  const back = rollback === undefined ? comment : `back to version ${rollback.to}`;
   const word = versionWord(props.of);
   const name = nameOf(props.of, props.all);
   const isChosen = name === props.chosen;
@@ -369,6 +374,7 @@ function HistoryRow(props: { of: Version; all: readonly Version[]; chosen: strin
           <When ms={wallMs} />, by {publisherText(props.of)}
         </small>
         {comment}
+        {back !== comment && <span class="muted"> ({back})</span>}
         {commit !== undefined && <span class="muted"> (commit {shortId(commit)})</span>}
         {setbacks !== undefined && (
           <p>

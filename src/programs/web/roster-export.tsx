@@ -2,8 +2,10 @@
 import type { JSX } from "preact";
 import { useRef, useState } from "preact/hooks";
 import type { EnvoyJson } from "../../adapters/status/envoy-json.ts";
+import { shownState } from "../../adapters/wording/applied-text.ts";
 import { csvRow } from "../../adapters/wording/csv-text.ts";
 import { factText } from "../../adapters/wording/fact-text.ts";
+import { pauseWords } from "../../adapters/wording/pause-text.ts";
 import { factNames } from "../../core/policy/facts.ts";
 import { wallText } from "../../core/kernel/time.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
@@ -20,10 +22,10 @@ const columns: Readonly<Record<string, (envoy: EnvoyJson, page: Page) => string>
   hostname: ({ hostname }) => hostname,
   status: ({ status }) => status,
   drift: ({ drift }) => drift,
-  reachability: ({ reachability }) => reachability,
+  reachability: (envoy) => shownState(envoy).reachability,
   last_seen: ({ envoy }, { lastSeen }) => timeOf(lastSeen?.[envoy]),
   last_run: ({ lastRunMs }) => timeOf(lastRunMs),
-  policy_state: ({ policyState = "unknown" }) => policyState,
+  policy_state: (envoy) => shownState(envoy).policyState,
   policy_version: ({ policyVersion }) => (policyVersion === 0 ? "" : String(policyVersion)),
   agent: ({ agent }) => agent?.version ?? "",
   bolt: ({ boltName }) => boltName,
@@ -32,6 +34,7 @@ const columns: Readonly<Record<string, (envoy: EnvoyJson, page: Page) => string>
   ...Object.fromEntries(
     factNames.map((name) => [name, ({ facts }: EnvoyJson) => (facts ? factText(facts, name) : "")]),
   ),
+  pauses: ({ pauses }) => pauseWords(pauses).join(", "),
 };
 
 export function Export({ filter, total }: { filter: Query<"envoy-counts">; total: number }): JSX.Element {

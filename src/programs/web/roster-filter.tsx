@@ -70,7 +70,7 @@ function chipText(name: string, chosen: URLSearchParams): string {
 
 export function Search(props: { total: number | null; chosen: URLSearchParams; bolt: string | null }): JSX.Element {
   const { total, chosen, bolt } = props;
-  const active = filters.filter((name) => chosen.has(name));
+  const active = filters.filter((name) => chosen.has(name) && (name !== "bolt" || bolt === null));
   const type = ({ currentTarget }: TargetedEvent<HTMLInputElement>): void => {
     const next = new URLSearchParams(chosen);
     if (currentTarget.value === "") next.delete("q");

@@ -3,7 +3,7 @@ import { computed, signal } from "@preact/signals";
 import type { JSX } from "preact";
 import type { EnvoyJson } from "../../adapters/status/envoy-json.ts";
 import { shortVersion } from "../../adapters/wording/amount-text.ts";
-import { shownPolicyState } from "../../adapters/wording/applied-text.ts";
+import { shownState } from "../../adapters/wording/applied-text.ts";
 import { unservedText } from "../../adapters/wording/unserved-text.ts";
 import { isBoltGone } from "./basis.tsx";
 import { EnvoyState, isStatusCurrent, linkOf, stateWord } from "./counters.tsx";
@@ -102,7 +102,8 @@ export function Row(props: { place: number; envoy: EnvoyJson | undefined; withBo
       </tr>
     );
   }
-  const { hostname, status, drift, lastRunMs, policyVersion, policyState = "unknown", agent } = envoy;
+  const { hostname, status, drift, lastRunMs, policyVersion, agent } = envoy;
+  const { policyState } = shownState(envoy);
   const ageMs = staleAgeMs(envoy);
   return (
     <tr aria-rowindex={place + 2} class={ageMs !== null || envoy.unserved !== undefined ? "old" : ""}>
@@ -120,7 +121,7 @@ export function Row(props: { place: number; envoy: EnvoyJson | undefined; withBo
       <td class="mid">{stateWord(drift)}</td>
       <td class="mid">{reachabilityOf(envoy, ageMs)}</td>
       <td class="mid">
-        {stateWord(pauseWords(envoy.pauses)[0] ?? (shownPolicyState(envoy) === "failed" ? "not applied" : policyState))}
+        {stateWord(pauseWords(envoy.pauses)[0] ?? policyState)}
         {policyVersion > 0 && policyState !== "no-policy" && <span class="muted">{`, ran v${policyVersion}`}</span>}
       </td>
       <td class="mid">
@@ -148,8 +149,9 @@ function staleAgeMs({ bolt }: EnvoyJson): number | null {
 }
 
 function reachabilityOf(of: EnvoyJson, ageMs: number | null): JSX.Element | string {
-  const { reachability, offlineSinceMs = null, unserved } = of;
-  if (unserved !== undefined) return <State shape="gone">{unservedText(unserved)}</State>;
+  const { offlineSinceMs = null, unserved } = of;
+  const { reachability } = shownState(of);
+  if (unserved !== undefined) return <State shape="gone">{`${reachability}, ${unservedText(unserved)}`}</State>;
   if (ageMs !== null && reachability === "online") {
     return (
       <span>
@@ -170,8 +172,9 @@ function reachabilityOf(of: EnvoyJson, ageMs: number | null): JSX.Element | stri
 
 /** On a narrow screen, the one line below the hostname. It says "converged" only if there is nothing else to say. */
 function Summary({ of, ageMs }: { of: EnvoyJson; ageMs: number | null }): JSX.Element {
-  const { status, drift, reachability, policyState = "unknown", unserved, lastRunMs } = of;
-  const isAway = reachability === "offline" || unserved !== undefined || ageMs !== null;
+  const { status, drift, lastRunMs } = of;
+  const { reachability, policyState } = shownState(of);
+  const isAway = reachability !== "online" || ageMs !== null;
   const remarks = [...pauseWords(of.pauses), status, policyState, drift]
     .filter((word) => !unremarkable.has(word))
     .slice(0, isAway ? 1 : 2);

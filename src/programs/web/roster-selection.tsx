@@ -6,6 +6,8 @@ import { signal } from "@preact/signals";
 import type { JSX } from "preact";
 import type { EnvoyJson } from "../../adapters/status/envoy-json.ts";
 import { pushLimits } from "../../core/protocol/push.ts";
+import { ask, RefusedByServer } from "./ask.ts";
+import { useLive } from "./live.ts";
 import { EnvoyActions, PushSelected } from "./orders/envoy-orders.tsx";
 import { amountOf } from "./parts.tsx";
 
@@ -42,10 +44,24 @@ export function Checkbox({ of, label }: { of: readonly EnvoyJson[]; label: strin
   );
 }
 
+const goneEveryMs = 10_000;
+
+async function dropIfGone(envoys: readonly EnvoyJson[]): Promise<void> {
+  for (const one of envoys) {
+    const refusal: unknown = await ask("envoy-show", { envoy: one.envoy, source: "local" }).catch(
+      (caught: unknown) => caught,
+    );
+    if (refusal instanceof RefusedByServer && refusal.isGone) select([one], false);
+  }
+}
+
 /** `loaded` has newer rows than the selection, which keeps each envoy as it was when it was selected. */
-export function Selection({ loaded }: { loaded: () => readonly EnvoyJson[] }): JSX.Element | null {
+export function Selection({ loaded }: { loaded: readonly EnvoyJson[] | undefined }): JSX.Element | null {
   const envoys = [...selected.value.values()];
   const [first] = envoys;
+  // Those that the list lacks are filtered out, scrolled away or removed.
+  const unseen = envoys.filter((one) => loaded?.every(({ envoy }) => envoy !== one.envoy));
+  void useLive(() => dropIfGone(unseen), unseen.map(({ envoy }) => envoy).join(), goneEveryMs).value;
   if (first === undefined) return null;
   const isTooMany = envoys.length > pushLimits.names;
   return (
@@ -57,7 +73,7 @@ export function Selection({ loaded }: { loaded: () => readonly EnvoyJson[] }): J
         </button>
       </p>
       {envoys.length === 1 ? (
-        <EnvoyActions of={loaded().find(({ envoy }) => envoy === first.envoy) ?? first} />
+        <EnvoyActions of={loaded?.find(({ envoy }) => envoy === first.envoy) ?? first} />
       ) : (
         <PushSelected envoys={envoys} off={isTooMany ? `Select at most ${pushLimits.names}` : null} />
       )}

@@ -67,7 +67,7 @@ export function Roster({ bolt, label }: { bolt: string | null; label: string }):
             withOwn={hasOwn.current}
           />
         )}
-        <Selection loaded={() => envoysOf(seen)} />
+        <Selection loaded={about.value.value?.envoys} />
       </section>
     </>
   );

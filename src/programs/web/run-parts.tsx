@@ -1,6 +1,8 @@
 /** What the pages about runs share: their filters, and the lines that say what an answer lacks. */
 import type { ComponentChildren, JSX } from "preact";
 import { gapsText } from "../../adapters/wording/run-text.ts";
+import { parseDuration } from "../../adapters/yaml/units.ts";
+import { toMs } from "../../core/kernel/time.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { linkOf } from "./counters.tsx";
 import { State } from "./parts.tsx";
@@ -27,6 +29,17 @@ export function Lacking({ bolts, gaps }: Pick<VerbAnswer<"runs">, "bolts" | "gap
       )}
     </>
   );
+}
+
+/** The moment that a filter such as `since=1h` stands for; null without one, or if it cannot be read. */
+export function sinceMsOf(since: string | null, nowMs: number): number | null {
+  const ago = parseDuration(since ?? "");
+  return ago === undefined ? null : Math.max(0, Math.floor(nowMs - toMs(ago)));
+}
+
+export function UnreadSince({ since }: { since: string | null }): JSX.Element | null {
+  if (since === null || sinceMsOf(since, 0) !== null) return null;
+  return <State shape="warn">Not filtered by time: write 30m, 1h or 7d.</State>;
 }
 
 /** A filter of which one value, or `all`, is chosen. */

@@ -1,8 +1,6 @@
 /** The page `/runs`: the latest runs. Each bolt stores the runs that were reported to it, so all bolts are asked. */
 import type { JSX } from "preact";
 import { countText } from "../../adapters/wording/amount-text.ts";
-import { parseDuration } from "../../adapters/yaml/units.ts";
-import { toMs } from "../../core/kernel/time.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { serverNowMs } from "./clock.ts";
@@ -11,9 +9,10 @@ import { EnvoyState, linkOf } from "./counters.tsx";
 import { live } from "./live.ts";
 import { Blank, Head, Headings, Waiting } from "./parts.tsx";
 import { printable } from "./printable.ts";
-import { Lacking, RunChoices } from "./run-parts.tsx";
+import { Lacking, RunChoices, sinceMsOf, UnreadSince } from "./run-parts.tsx";
 import { Trend } from "./trend.tsx";
 import { When } from "./when.tsx";
+import { ShortName } from "./machine-field.tsx";
 import { MachineName, OwnLine } from "./machine-name.tsx";
 
 const pageRows = 100;
@@ -25,7 +24,6 @@ const filters = ["status", "since", ...given] as const;
 const chosen = new URLSearchParams(location.search);
 
 const runs = live(() => {
-  const ago = parseDuration(chosen.get("since") ?? "");
   // Rounded to the minute, so that the address of this live query does not change every time it is evaluated.
   const thisMinuteMs = Math.floor(serverNowMs() / 60_000) * 60_000;
   return ask("runs", {
@@ -34,7 +32,7 @@ const runs = live(() => {
     cursor: chosen.get("cursor"),
     bolt: chosen.get("bolt"),
     envoy: chosen.get("envoy"),
-    sinceMs: ago === undefined ? null : Math.max(0, thisMinuteMs - toMs(ago)),
+    sinceMs: sinceMsOf(chosen.get("since"), thisMinuteMs),
   });
 });
 
@@ -54,6 +52,7 @@ export function Runs(): JSX.Element {
       </p>
       {location.search === "" && <Trend />}
       <RunChoices at="/runs" chosen={chosen} groups={groups} given={given} />
+      <UnreadSince since={chosen.get("since")} />
       {current !== null && <Lacking {...current} />}
       {current === null ? (
         <Waiting columns={["Envoy", "Outcome", "Started", "Failed", "Changed"]} about={runs} />
@@ -107,8 +106,10 @@ const groups = [
 
 function Empty(): JSX.Element {
   const isFiltered = filters.some((name) => chosen.has(name));
+  const envoy = chosen.get("envoy");
   return (
     <Blank title={isFiltered ? "No runs match." : "No runs yet."} role="status">
+      {envoy !== null && <ShortName text={envoy} to={(name) => linkOf("/runs", chosen, "envoy", name)} />}
       {isFiltered && (
         <p>
           <a href="/runs">Clear all filters</a>

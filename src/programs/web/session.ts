@@ -1,5 +1,6 @@
 /** Who is signed in, and which orders that allows. */
 import { allows } from "../../core/protocol/access.ts";
+import { routes } from "../admin-api/gen/routes.ts";
 import type { PageOrder } from "../admin-api/web/page-orders.ts";
 import { askSession } from "./ask.ts";
 import { live } from "./live.ts";
@@ -11,6 +12,7 @@ export const session = live(askSession, 60_000);
 export function whyForbidden(verb: PageOrder): string | null {
   const current = session.value.value;
   if (current === null) return "";
-  const { role } = current.orders[verb];
-  return allows(current.role, role) ? null : `Needs the role ${role}`;
+  const { role } = routes[verb];
+  if (!allows(current.role, role)) return `Needs the role ${role}`;
+  return current.barred.includes(verb) ? "Needs a sign-in with an access token" : null;
 }

@@ -119,6 +119,7 @@ export function applyTheme(theme: Theme = storedTheme()): void {
 function Account(): JSX.Element {
   const me = session.value.value;
   const [theme, setTheme] = useState(storedTheme);
+  const [isStuck, setStuck] = useState(false);
   const choose = (chosen: Theme): void => {
     keepChoice("theme", chosen);
     applyTheme(chosen);
@@ -150,11 +151,16 @@ function Account(): JSX.Element {
           </button>
         </li>
         <li>
-          <button type="button" class="plain" onClick={() => void signOut()}>
+          <button type="button" class="plain" onClick={() => void signOut().catch(() => setStuck(true))}>
             Sign out
           </button>
         </li>
       </ul>
+      {isStuck && (
+        <p role="alert">
+          <State shape="fail">You are still signed in.</State> Try again when the server can be reached.
+        </p>
+      )}
     </Menu>
   );
 }

@@ -31,7 +31,7 @@ export function SignIn(): JSX.Element {
   /** The time of the next try, by the clock `now`; 0: at once. */
   const [nextAtMs, setNextAt] = useState(0);
   const waitS = nextAtMs === 0 ? 0 : Math.max(0, Math.ceil((nextAtMs - now.value) / 1_000));
-  const enter = async (proof: Parameters<typeof signIn>[0]): Promise<void> => {
+  const enter = async (proof: string): Promise<void> => {
     setBusy(true);
     try {
       await signIn(proof);
@@ -50,15 +50,21 @@ export function SignIn(): JSX.Element {
     void fetch("/api/v1/web/server").then(async (response) =>
       setServer(printable((await response.json()) as SignInDetails)),
     );
-    if (code === "") return;
-    // The code works once, and must not stay in the browser's history.
-    history.replaceState(null, "", location.pathname + location.search);
-    if (aim !== "terminal") void enter({ code });
+    const takeLink = (): void => {
+      const { hash, href } = location;
+      if (hash === "") return;
+      // The code works once, and must not stay in the browser's history.
+      history.replaceState(null, "", location.pathname + location.search);
+      if (aim !== "terminal") void enter(new URL(`/sign-in${hash}`, href).href);
+    };
+    takeLink();
+    // A link that is opened in this tab changes only the part after #, and loads no document.
+    addEventListener("hashchange", takeLink);
   }, []);
   const submit = (event: TargetedSubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const token = new FormData(event.currentTarget).get("token");
-    if (typeof token === "string" && token.trim() !== "") void enter({ token: token.trim() });
+    if (typeof token === "string" && token.trim() !== "") void enter(token.trim());
   };
   // Anybody can write such a link, so the page offers nothing but hex digits for pasting into a terminal.
   if (aim === "terminal" && /^[\da-f]{32}$/u.test(code)) return <TerminalCode code={code} />;

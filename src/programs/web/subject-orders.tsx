@@ -6,18 +6,11 @@ import { optionText } from "./command.ts";
 import { resultOf, What, type Entry } from "./journal-entry.tsx";
 import { Cli, Part, Trouble, Waiting } from "./parts.tsx";
 import { useLive } from "./live.ts";
-import { session } from "./session.ts";
 import { Silent, Table, type Column } from "./table.tsx";
 import { When } from "./when.tsx";
 
 const everyMs = 60_000;
 const rowsMax = 5;
-
-/** Whether this user may read orders; null while that is not known. Asking without the role would be journaled. */
-function mayReadOrders(): boolean | null {
-  const role = session.value.value?.role;
-  return role === undefined ? null : role === "owner";
-}
 
 export function EnvoyOrders({ hostname }: { hostname: string }): JSX.Element {
   return <Orders field="envoy" subject={hostname} name={hostname} />;
@@ -34,22 +27,12 @@ interface Subject {
   readonly name: string;
 }
 
-function Orders(props: Subject): JSX.Element {
-  const mayRead = mayReadOrders();
-  return (
-    <Part title="Orders">
-      {mayRead === true && <LastOrders {...props} />}
-      {mayRead === false && <p class="muted">Orders are shown to the role owner.</p>}
-    </Part>
-  );
-}
-
-function LastOrders({ field, subject, name }: Subject): JSX.Element {
+function Orders({ field, subject, name }: Subject): JSX.Element {
   const query = { [field]: subject, kind: "order", limit: 4 * rowsMax };
   const log = useLive(() => ask("audit-log", query), subject, everyMs);
   const current = log.value.value;
   return (
-    <>
+    <Part title="Orders">
       <Trouble about={log} />
       {current === null ? (
         <Waiting columns={2} about={log} />
@@ -63,7 +46,7 @@ function LastOrders({ field, subject, name }: Subject): JSX.Element {
         <a href={`/audit?${new URLSearchParams({ [field]: subject }).toString()}`}>All in the audit log</a>
       </p>
       <Cli>{`vigocli audit log${optionText(field, name)}`}</Cli>
-    </>
+    </Part>
   );
 }
 
@@ -101,13 +84,7 @@ const columns: readonly Column<Entry>[] = [
 ];
 
 /** Who ordered the drain or the failover that a bolt is in. */
-export function DrainedBy({ id, isFenced }: { id: string; isFenced: boolean }): JSX.Element | null {
-  const mayRead = mayReadOrders();
-  if (mayRead === null) return null;
-  return mayRead ? <Drainer id={id} isFenced={isFenced} /> : <>shown to the role owner</>;
-}
-
-function Drainer({ id, isFenced }: { id: string; isFenced: boolean }): JSX.Element {
+export function DrainedBy({ id, isFenced }: { id: string; isFenced: boolean }): JSX.Element {
   const query = { about: id, kind: "order", result: "done", limit: 50 };
   const log = useLive(() => ask("audit-log", query), `${id} ${isFenced}`, everyMs);
   const current = log.value.value;

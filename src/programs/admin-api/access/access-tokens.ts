@@ -79,18 +79,22 @@ export class AccessTokens {
     const hash = hashOf(text);
     const named = this.#openedBy(hash);
     if (named === undefined && hash !== this.#adminHash) return null;
-    const atMs = this.#now();
-    const used = named ?? this.#file.admin;
-    const isFirst = used.lastUse === null;
-    used.lastUse = { atMs, address };
-    this.#isSaved = false;
-    if (isFirst || Math.abs(atMs - this.#flushedMs) >= saveUseEveryMs) this.#saveUses();
+    const noteUse = (from: string): void => {
+      const atMs = this.#now();
+      const used = this.#openedBy(hash) ?? this.#file.admin;
+      const isFirst = used.lastUse === null;
+      used.lastUse = { atMs, address: from };
+      this.#isSaved = false;
+      if (isFirst || Math.abs(atMs - this.#flushedMs) >= saveUseEveryMs) this.#saveUses();
+    };
+    noteUse(address);
     const { name, role, expiresMs } = named ?? this.#adminInfo();
     return {
       actor: { name, role, address, credential: `token:${idOf(hash)}` },
       expiresMs: named?.previous?.hash === hash ? named.previous.untilMs : expiresMs,
       signInAgeMs: null,
       isValid: () => hash === this.#adminHash || this.#openedBy(hash) !== undefined,
+      noteUse,
     };
   }
 

@@ -15,6 +15,8 @@ export interface Caller {
   readonly signedInAtMs?: number;
   /** Whether the token or session is still valid. Work that takes time must ask again (AC-5). */
   readonly isValid: () => boolean;
+  /** Counts a request of a browser as a use of the token that signed it in. */
+  readonly noteUse?: (address: string) => void;
 }
 
 /** Secrets are compared by this hash, so the time of a comparison reveals nothing about them. */

@@ -7,9 +7,7 @@ import { refusedJson } from "../refusal-json.ts";
 import { sendRefusal } from "./refusal-page.ts";
 import type { RefusedJson } from "../verbs/refusal.ts";
 import { errorOf } from "../../../core/kernel/errors/catalog.ts";
-
-/** The next step in refusals of requests. */
-export const apiDescription = "every request is described at /api/v1/openapi.json";
+import { apiDescription } from "../words.ts";
 
 /** The answer after an unexpected error. Only the log has the cause. */
 export const broken: Refusal = { code: "INTERNAL", message: "The server failed to answer.", next: "see its log" };

@@ -66,7 +66,8 @@ export interface PageSession {
   readonly isByProvider?: true;
   /** When the token of the session expires; null unless that is soon. */
   readonly tokenEndMs: number | null;
-  readonly orders: Readonly<Record<PageOrder, { readonly path: string; readonly role: Role }>>;
+  /** The orders that this sign-in does not allow, whatever its role (AC-24). */
+  readonly barred: readonly string[];
   /** The command that installs the agent from this server, up to the token. */
   readonly install: string;
 }

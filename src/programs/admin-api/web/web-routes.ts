@@ -13,7 +13,7 @@ import { roleRefusal } from "../../../core/protocol/access.ts";
 import type { JournalOrder } from "../../../core/protocol/journal.ts";
 import type { AccessTokens } from "../access/access-tokens.ts";
 import { refusedJson } from "../refusal-json.ts";
-import { verbs } from "../verbs.ts";
+import { verbNames, verbs } from "../verbs.ts";
 import type { WebParts } from "../server-parts.ts";
 import type { Caller } from "../access/caller.ts";
 import { soonEndingMs } from "../access/token-ends.ts";
@@ -21,7 +21,7 @@ import { nothingHere } from "../http/http-errors.ts";
 import { sendRefusal } from "../http/refusal-page.ts";
 import type { WebFile, WebFiles } from "../web-files.ts";
 import { webSessionLimits, type WebSessions } from "./web-sessions.ts";
-import { isPageOrder, type PageSession, type SignInDetails } from "./page-orders.ts";
+import type { PageSession, SignInDetails } from "./page-orders.ts";
 
 export interface WebOptions extends WebParts {
   /** What the sign-in page says of this server. Strangers read it too. */
@@ -162,10 +162,6 @@ export const pagesOff: Refusal = {
   next: "remove server.web_listen: off from server.yaml, and restart the server",
 };
 
-const orderRoutes = Object.fromEntries(
-  Object.entries(verbs).flatMap(([name, { path, role }]) => (isPageOrder(name) ? [[name, { path, role }]] : [])),
-) as PageSession["orders"];
-
 const proof = z.union([
   z.strictObject({ token: z.string().min(1).max(4_096) }),
   z.strictObject({ code: z.string().min(1).max(256) }),
@@ -209,7 +205,7 @@ function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, recor
     const session: PageSession = {
       ...caller.actor,
       tokenEndMs,
-      orders: orderRoutes,
+      barred: caller.vouched ? verbNames.filter((name) => verbs[name].givesLastingAccess) : [],
       install: install(),
       ...(caller.vouched && { isByProvider: true }),
     };

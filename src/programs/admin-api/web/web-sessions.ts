@@ -72,6 +72,7 @@ export class WebSessions {
     if (session === undefined || !this.#isOpen(session)) return null;
     session.usedMs = this.#now();
     const { by, id, beganMs, usedMs } = session;
+    by.noteUse?.(address);
     return {
       ...by,
       actor: { ...by.actor, address, credential: `session:${id}` },

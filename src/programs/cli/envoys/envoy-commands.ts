@@ -42,7 +42,7 @@ import { pauseWord, termsText } from "../../../adapters/wording/pause-text.ts";
 import { addHoldCommands } from "../pauses/pause-commands.ts";
 import { addInventory } from "./envoy-inventory.ts";
 import { hasEphemeralForm } from "../../../core/pattern/ephemeral.ts";
-import { shownPolicyState } from "../../../adapters/wording/applied-text.ts";
+import { shownState } from "../../../adapters/wording/applied-text.ts";
 import { downloadText } from "../../../adapters/wording/download-text.ts";
 
 export interface Outputs {
@@ -268,6 +268,7 @@ function factsOf(
 ): readonly HeadingLine[] {
   const when = (ms: number | null): string =>
     ms === null || ms === 0 ? "-" : session.options.headers ? momentText(ms, session.host.nowMs()) : wallText(ms);
+  const shown = shownState(envoy);
   const source = bolts.find(({ bolt }) => bolt === envoy.bolt);
   const unknown = source?.source === "cache" && source.why === null ? "told with --source fanout" : "not known";
   return [
@@ -283,7 +284,7 @@ function factsOf(
     ...(envoy.pauses ?? []).map((pause) => [pauseWord(pause), termsText(pause)] as const),
     ["status", envoy.status],
     ["drift", envoy.drift],
-    ["reachability", envoy.reachability],
+    ["reachability", (session.options.headers ? shown : envoy).reachability],
     ["last seen", seenMs === null ? unknown : `${when(seenMs)}${isRoughlySeen === true ? " or later" : ""}`],
     ["last run", envoy.lastRun === 0 ? "-" : `${envoy.lastRun}, ${when(envoy.lastRunMs)}`],
     ...(download && session.options.headers
@@ -292,9 +293,9 @@ function factsOf(
     ["policy", envoy.policyVersion === 0 ? "-" : `${envoy.policyVersion}`],
     [
       "applied",
-      download && shownPolicyState(envoy) === "waiting"
+      download && shown.policyState === "waiting"
         ? "waiting: a rollout is under way, and so is a run"
-        : appliedTexts[shownPolicyState(envoy)],
+        : appliedTexts[shown.policyState],
     ],
     ["fingerprint", envoy.fingerprint],
     ...wideOnly(session, ["placement", `${envoy.fence}.${envoy.generation}, by ${envoy.placedBy}`]),
@@ -312,7 +313,7 @@ function factsOf(
 
 const appliedTexts = {
   applied: "yes",
-  failed: "no: the machine has the live policy, and its last run could apply none of it",
+  "not-applied": "no: the machine has the live policy, and its last run could apply none of it",
   waiting: "waiting: a rollout is under way, and the machine has not received the new version or has reverted it",
   pending: "pending: the machine has not applied the live policy yet",
   "no-policy": "no policy: no line matches its hostname, so it is left as it is",

@@ -7,7 +7,7 @@ import { byOption, groupColumns, noteUntold } from "./envoy-facts.ts";
 import { filterOf, filterOptions, type FilterOptions } from "./envoy-filter.ts";
 import type { CliHost } from "../host.ts";
 import type { Answer, Session } from "../session.ts";
-import { countedStateText } from "../../../adapters/wording/applied-text.ts";
+import { countedStateText, hasUnserved } from "../../../adapters/wording/applied-text.ts";
 
 export interface Outputs {
   readonly "envoys count": Answer<"envoy-counts">;
@@ -33,7 +33,7 @@ export function addCount(group: Command, host: CliHost): void {
   attachShow<FilterOptions & { readonly by?: string }>(command, host, async (session, options, [hostname]) => {
     const input = filterOf({ ...options, ...(hostname === undefined ? {} : { hostname }) });
     const counts = await session.ask("envoy-counts", { ...input, ...(options.by !== undefined && { by: options.by }) });
-    if (counts.by === undefined) showStates(session, counts);
+    if (counts.by === undefined) await showStates(session, counts);
     else showGroups(session, counts, counts.by);
     await noteUntold(session, input);
     if (!counts.complete) throw unanswered(missingIn(counts));
@@ -42,14 +42,20 @@ export function addCount(group: Command, host: CliHost): void {
 
 type Counts = Answer<"envoy-counts">;
 
-function showStates(session: Session, counts: Counts): void {
+async function showStates(session: Session, counts: Counts): Promise<void> {
   const { total, status, drift, reachability, policyState, bolts } = counts;
+  const mayBeUnsure = session.isTable && session.options.headers && bolts.some(({ source }) => source === "cache");
+  const isUnsure = mayBeUnsure && hasUnserved((await session.ask("status", {})).status);
+  const lineOf = (axis: Readonly<Record<string, number>>): string =>
+    Object.entries(axis)
+      .map(([word, count]) => `${count} ${countedStateText(word, status.failed, isUnsure)}`)
+      .join(", ");
   const lines = [
     ["total", countText(total, "envoy")],
     ["status", lineOf(status)],
     ["drift", lineOf(drift)],
     ["reachability", lineOf(reachability)],
-    ["policy", lineOf(policyState, status.failed)],
+    ["policy", lineOf(policyState)],
     ...sourceLines(bolts),
   ] as const;
   session.showFacts(lines, counts, `${total}`);
@@ -65,10 +71,4 @@ function showGroups(session: Session, counts: Counts, by: NonNullable<Counts["by
     isSorted: true,
     footing: [["total", `${countText(counts.total, "envoy")}${rarer}`], ...sourceLines(counts.bolts)],
   });
-}
-
-function lineOf(counts: Readonly<Record<string, number>>, failed = 0): string {
-  return Object.entries(counts)
-    .map(([word, count]) => `${count} ${countedStateText(word, failed)}`)
-    .join(", ");
 }

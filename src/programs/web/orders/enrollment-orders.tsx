@@ -131,9 +131,12 @@ function NewMachines({
         </State>{" "}
         <Trouble about={tokens} />
       </p>
-      {added.map(({ envoy, hostname, boltName: at, status }) => (
+      {added.map(({ envoy, hostname, boltName: at, status, reachability }) => (
         <p key={envoy}>
-          <a href={`/envoys/${envoy}`}>{hostname}</a> checked in at {at}: {status.replace("-", " ")}.
+          <a href={`/envoys/${envoy}`}>{hostname}</a>{" "}
+          {status === "no-data" && reachability === "offline"
+            ? `is enrolled at ${at}. Its agent is not connected, and has reported no run.`
+            : `checked in at ${at}: ${status.replace("-", " ")}.`}
         </p>
       ))}
     </>

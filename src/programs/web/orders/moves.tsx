@@ -6,7 +6,7 @@ import type { JSX } from "preact";
 import type { ErrorCode } from "../../../core/kernel/errors/catalog.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { isNoRebalance, noRebalanceText } from "../../../adapters/wording/rebalance-text.ts";
-import { drainLimits } from "../../../core/protocol/moves.ts";
+import { drainLimits, notArrived } from "../../../core/protocol/moves.ts";
 import type { VerbAnswer } from "../../admin-api/verbs.ts";
 import { ask } from "../ask.ts";
 import { countOf, Trouble } from "../parts.tsx";
@@ -67,22 +67,34 @@ const delays: ReadonlyMap<string, string> = new Map<ErrorCode, string>([
   ["TARGET_UNAVAILABLE", "The target does not respond. Check that vigosrv is running there."],
 ]);
 
+/** The page names so many of the envoys that have yet to arrive. */
+const underwayShown = 20;
+const arrivalEveryMs = 5_000;
+
 export function Delayed({ of }: { of: readonly Moves[] }): JSX.Element {
+  const all = of.flatMap(({ stragglers }) => stragglers);
+  const underway = all.filter(({ why }) => why === notArrived).slice(0, underwayShown);
   return (
     <Table
-      rows={of.flatMap(({ stragglers }) => stragglers)}
+      rows={[...all.filter(({ why }) => why !== notArrived), ...underway]}
       columns={[
-        ["Delayed envoy", ({ envoy, hostname }) => <a href={`/envoys/${envoy}`}>{hostname}</a>],
-        [
-          "Reason",
-          ({ why }) => (
-            <>
-              <b>{why}</b> {delays.get(why) ?? "It stays where it is, and is retried."}
-            </>
-          ),
-        ],
+        ["Awaited envoy", ({ envoy, hostname }) => <a href={`/envoys/${envoy}`}>{hostname}</a>],
+        ["Reason", (one) => <Delay {...one} />],
       ]}
     />
+  );
+}
+
+/** An envoy that was handed over needs nobody's help until it is overdue, which only its row tells. */
+function Delay({ envoy, why }: Moves["stragglers"][number]): JSX.Element {
+  const overdue = why === notArrived ? (status.value.value?.overdue?.envoys ?? 0) : 0;
+  const row = useLive(() => ask("envoy-show", { envoy, source: "local" }), `${envoy} ${overdue}`, arrivalEveryMs);
+  const isOverdue = overdue > 0 && row.value.value?.envoy.moving?.isOverdue === true;
+  if (why === notArrived && !isOverdue) return <>On its way.</>;
+  return (
+    <>
+      <b>{why}</b> {delays.get(why) ?? "It stays where it is, and is retried."}
+    </>
   );
 }
 

@@ -67,14 +67,16 @@ export function OrderForm<Verb extends PageOrder>({ order, onClose }: FormProps<
       {fields.map(input)}
       <div class="preview" aria-live="polite">
         {preview !== undefined && order.preview(preview.answer, value)}
-        {failure !== undefined && <Failed failure={failure} retry={again} />}
+        {failure !== undefined && <Failed failure={failure} fields={fields} retry={again} />}
         {(preview ?? failure) === undefined && <p class="muted">{whyNoPreview ?? "Asking for a preview…"}</p>}
       </div>
       {objection !== null && <State shape="warn">{objection}</State>}
       {incomplete(fields, value) === null && <Cli>{printable(order.command(value))}</Cli>}
       {isFinal && preview !== undefined && input({ name: "typed", label: `Type ${subject} to confirm` })}
       {wantsProof && preview !== undefined && (isByProvider ? <ProviderLink /> : input(proofField))}
-      {isEditing && stage.failure !== undefined && failure === undefined && <Failed failure={stage.failure} />}
+      {isEditing && stage.failure !== undefined && failure === undefined && (
+        <Failed failure={stage.failure} fields={fields} />
+      )}
       {stage.is === "lost" && (
         <p role="alert" class="state gone">
           {lostText}
@@ -167,7 +169,10 @@ function Input(props: {
 /**
  * Shows why a preview or order failed. The text for AUTHOR_NEEDED leads up to the command that the form shows below.
  */
-function Failed({ failure, retry }: { failure: Failure; retry?: () => void }): JSX.Element {
+function Failed(props: { failure: Failure; fields: readonly Field[]; retry?: () => void }): JSX.Element {
+  const { failure, fields, retry } = props;
+  // The refusal of a value begins with the name that its field has in the API.
+  const labelOf = (name: string): string => fields.find((field) => field.name === name)?.label ?? name;
   if (failure !== "unreachable" && failure.code === "AUTHOR_NEEDED")
     return <p role="alert">Authors sign this policy, and a page cannot sign. On the machine of an author, run:</p>;
   return (
@@ -176,7 +181,7 @@ function Failed({ failure, retry }: { failure: Failure; retry?: () => void }): J
         <State shape="gone">The server cannot be reached.</State>
       ) : (
         <>
-          <State shape="fail">{failure.code}</State> {failure.message}
+          <State shape="fail">{failure.code}</State> {failure.message.replace(/^\w+(?=: )/u, labelOf)}
           {failure.next !== undefined && ` Next: ${failure.next}.`}
         </>
       )}{" "}

@@ -138,9 +138,8 @@ export function useSending<Verb extends PageOrder>(
   };
   const confirm = async (preview: Preview<Verb>, proof: string): Promise<void> => {
     setStage({ is: "sending" });
-    const [, code] = proof.split("/sign-in#");
     try {
-      if (proof !== "") await feed.duringSignIn(() => signIn(code === undefined ? { token: proof } : { code }));
+      if (proof !== "") await feed.duringSignIn(() => signIn(proof));
     } catch (caught) {
       return setStage({ is: "editing", failure: failureOf(caught), wantsSignIn: true });
     }

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import type { StatusJson } from "../../../../src/adapters/status/status-json.ts";
 import type { StatusReport } from "../../../../src/core/protocol/status.ts";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
-import { apiDescription } from "../../../../src/programs/admin-api/http/http-errors.ts";
+import { apiDescription } from "../../../../src/programs/admin-api/words.ts";
 import type { AnswerJson } from "../../../../src/programs/admin-api/verbs.ts";
 import {
   boltReport,

@@ -158,6 +158,10 @@ test("AC-24 OR-4 nothing that a signed-in owner makes gives longer or fresher ac
     ...own,
     cookie: cookieIn(await ask("POST", "/api/v1/web/session", own, { code: given })),
   });
+  const session = await ask("GET", "/api/v1/web/session", await pageBy(await code()));
+  expect(JSON.parse(session.body)).toMatchObject({
+    barred: expect.arrayContaining(["invite", "auth-token-create"]) as unknown,
+  });
   const endAll = async (page: Record<string, string>): Promise<string> => {
     const headers = {
       ...page,
