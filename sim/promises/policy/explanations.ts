@@ -48,7 +48,9 @@ export class Explanations implements Judge {
     const isBaseless = explained.version === null && publications.isBaseLost(server, peersOf(server, audit));
     const kept = explained.waitsFor === undefined ? null : isBaseless ? [null] : publications.basesAt(server);
     const wrongs = (kept ?? [content]).map((one) => one && whyExplainedWrongly(explained, one, hostname));
-    if (server.status()?.policy?.tree === served.tree && !wrongs.includes(null)) fail(wrongs[0] ?? null);
+    // A frozen machine is explained by the version that it keeps.
+    const isLive = explained.withheld === undefined && server.status()?.policy?.tree === served.tree;
+    if (isLive && !wrongs.includes(null)) fail(wrongs[0] ?? null);
     if (explained.waitsFor === undefined) {
       const listed = audit.ask(server, { type: "config-crates", hostnames: [hostname] });
       const isSame =

@@ -46,7 +46,11 @@ export function boltState(bolt: SeenBolt): BoltState {
   const found = marks.flatMap((mark) => (mark === "this bolt" ? [] : [states[mark]]));
   if (found.length > 0) {
     const shape = shapesByUrgency.find((one) => found.some(([, shown]) => shown === one)) ?? "warn";
-    return { words: found.map(([word]) => (word === "draining" && isDrained(bolt) ? "drained" : word)), shape };
+    const ended: Record<string, string | false> = {
+      draining: isDrained(bolt) && "drained",
+      stopping: marks.includes("link down") && "stopped",
+    };
+    return { words: found.map(([word]) => ended[word] || word), shape };
   }
   const isKnown = isSelf || linkUp !== null || ageMs !== null;
   return isKnown ? { words: ["online"], shape: "good" } : { words: ["never connected"], shape: "none" };

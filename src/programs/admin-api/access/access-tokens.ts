@@ -81,7 +81,7 @@ export class AccessTokens {
     if (named === undefined && hash !== this.#adminHash) return null;
     const noteUse = (from: string): void => {
       const atMs = this.#now();
-      const used = this.#openedBy(hash) ?? this.#file.admin;
+      const used = named === undefined ? this.#file.admin : (this.#openedBy(hash) ?? named);
       const isFirst = used.lastUse === null;
       used.lastUse = { atMs, address: from };
       this.#isSaved = false;

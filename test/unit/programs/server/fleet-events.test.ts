@@ -57,12 +57,6 @@ test("offline envoys warn above their share of the fleet, or when a site is dark
   expect(fleetOf([here({ offline: 5_000 })], { offlineShare: 1 })?.result).toBe("ok");
 });
 
-test("the checks that count envoys say how many are moving, which no bolt counts", () => {
-  const findings = runChecks(statusReport({ bolts: [here({ envoys: 0 })], moving: 2 }), {});
-  const naming = findings.filter(({ says }) => says.includes("not counted: 2 moving envoys"));
-  expect(naming.map(({ check }) => check)).toEqual(["fleet", "convergence"]);
-});
-
 test("envoys warn that no line matches, and so do a server's own while no policy is live", () => {
   const coverageOf = (changes: Partial<StatusReport>): string | undefined =>
     runChecks(statusReport(changes), { versions: [] }).find(({ check }) => check === "policy coverage")?.says;

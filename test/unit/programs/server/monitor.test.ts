@@ -266,7 +266,7 @@ test("a link that breaks again and again is named until it holds, and one to a r
 
 test("a drain is forgotten after an hour, restarts between or not, or when the drained bolt is back", async () => {
   const { problems, clock, start } = await server();
-  const drained = { marks: ["draining"], counters: noEnvoys } as const;
+  const drained = { marks: ["draining"], counters: noEnvoys, awaited: 0 } as const;
   const forgotten = like(/^drain of west-1 warning: drained since 2026-03-02T00:00:00Z.* activate west-1$/u);
   expect(problems(beside(drained))).toEqual([]);
   expect(problems(beside({ ...drained, incarnation: 2 }))).toEqual(forgotten);
