@@ -10,7 +10,7 @@ facts:
     bug: "P4: a change of facts alone makes no new entry of the agent table."
     about: reads
     in: src/core/fleet-model/agent-table.ts
-    replace: if (!isSameFacts(entry.facts, state.facts)) return false;
+    replace: "!isSameFacts(entry.facts, state.facts) || "
     with: ""
   copied-facts-are-not-stored:
     bug: "P4: after a restart a bolt knows no facts of a bolt that is down."

@@ -42,8 +42,12 @@ async function pagesOf(name: string) {
 test("QU-13 three bolts show the same of 120 machines that are drained while they are off", longTest, async () => {
   const { status } = expectAnswer(await server("west").ask("status", {}), "status");
   const filled = { dataDir: server("west").dataDir, genesis: status.genesis, bolt: status.self, name: "west" };
-  await restart(() => fillStore(filled as Filled, 120, Date.now(), () => true));
-  const order = async (line: string) => (await cli(server("east"), [...line.split(" "), "-o", "json"])).out;
+  await restart(() => fillStore({ ...filled, canMove: true } as Filled, 120, Date.now(), () => true));
+  const order = async (line: string) => {
+    const { code, out, err } = await cli(server("east"), [...line.split(" "), "-o", "json"]);
+    expect(code, out + err).toBe(0);
+    return out;
+  };
   const progress = async () =>
     JSON.parse(await order("spanner bolt drain-status west")) as { state: string; left: number; underway: number };
   await expect.poll(async () => (await progress()).left, patience).toBe(120);

@@ -252,7 +252,7 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
       y,
       y,
     ]);
-    expect([...settings.keys()]).toEqual(Object.values(envoySettings(y)));
+    expect([...settings.keys()].sort()).toEqual(Object.values(envoySettings(y)).sort());
   });
 
   test(`EP-110 ${name}: last names come with runs and find them, and a start does not load them`, async () => {

@@ -1,5 +1,5 @@
 /** Writes envoys into the database of a server that stands still, as if they had enrolled and checked in there. */
-import { createHash } from "node:crypto";
+import { createHash, generateKeyPairSync, sign } from "node:crypto";
 import { join } from "node:path";
 import type { BoltId, EnvoyId, RowId } from "../../src/core/kernel/id.ts";
 import type { Write } from "../../src/core/protocol/durable.ts";
@@ -16,6 +16,8 @@ export interface Filled {
   readonly bolt: BoltId;
   /** Names end in `.NAME.example.com`. */
   readonly name: string;
+  /** Gives them real keys, without which no other bolt takes them. */
+  readonly canMove?: boolean;
 }
 
 const kinds = ["api", "build", "cache", "db", "queue", "web", "worker"] as const;
@@ -23,7 +25,7 @@ const batch = 1_000;
 
 /** Two in a hundred failed, eight degraded, one has no run; one is offline. */
 export async function fillStore(
-  { dataDir, genesis, bolt, name }: Filled,
+  { dataDir, genesis, bolt, name, canMove = false }: Filled,
   count: number,
   nowMs: number,
   isOff = (number: number): boolean => number % 100 === 99,
@@ -32,10 +34,10 @@ export async function fillStore(
   for (let from = 0; from < count; from += batch) {
     const numbers = Array.from({ length: Math.min(batch, count - from) }, (_, at) => from + at);
     const writes = numbers.flatMap((number): Write[] => {
-      const envoy = createHash("sha256").update(`${name} ${number}`).digest("hex") as EnvoyId;
+      const signer = canMove ? realSigner() : blankSigner(`${name} ${number}`);
+      const envoy = signer.id as string as EnvoyId;
       const kind = kinds[number % kinds.length] ?? "web";
       const hostname = `${kind}-${number}.${name}.example.com` as Hostname;
-      const signer = { id: envoy as string as BoltId, sign: () => new Uint8Array(64) };
       const receipt = signReceipt({ genesis, envoy, hostname, placement: firstPlacement(bolt) }, signer);
       const record = { envoy, hostname, placedBy: "route", token: null, state: { type: "held", receipt } } as const;
       const presence = { seenMs: nowMs, cadenceMs: 3_600_000, isOffline: isOff(number), isPushed: false };
@@ -50,6 +52,16 @@ export async function fillStore(
     });
   }
   await close();
+}
+
+function blankSigner(seed: string) {
+  return { id: createHash("sha256").update(seed).digest("hex") as BoltId, sign: () => new Uint8Array(64) };
+}
+
+function realSigner() {
+  const { publicKey, privateKey } = generateKeyPairSync("ed25519");
+  const id = Buffer.from(publicKey.export({ format: "jwk" }).x ?? "", "base64url").toString("hex") as BoltId;
+  return { id, sign: (bytes: Uint8Array) => new Uint8Array(sign(null, bytes, privateKey)) };
 }
 
 /** A run with its health; nothing for an envoy without any. */

@@ -1,6 +1,6 @@
 name: a preview after a drain
 about: Two machines are off while their bolt is drained. Lists, counts, the preview of a publish and its waves all have them.
-catches: preview-misses-moving-machines
+catches: hand-over-drops-the-state
 bolts: {count: 2, tier1: 5s, checkin: 10s}
 settle: 3m
 steps:

@@ -1,5 +1,5 @@
 name: machines are restored while their adopter hands them on
-about: They return to their first bolt and also stay listed as moving, which the manual admits.
+about: They return to their first bolt, and each is counted once.
 
 seed: 125000939
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 15s, costs: {connection: 56603us, checkin: 42452us, report: 42452us, enrollment: 14150us, adoption: 14150us, catalog: 14150us}, each: {b1: {accept: [b3, b4]}}}

@@ -39,7 +39,15 @@ export function nameFewBolts({ spanner: { scene, members }, finding }: Warning):
     return named.length < Math.min(2, members.length) ? enrollmentTokenId(answer.token) : [];
   });
   const ids = [...finding.says.matchAll(/token ([0-9a-f]+) for/gu)].map(([, id = ""]) => id);
-  return ids.length > 0 && ids.every((id) => narrow.some((one) => one.startsWith(id)));
+  const given = scene.history.requests.flatMap(({ answer }) =>
+    answer?.type === "token-created" && answer.token !== null ? enrollmentTokenId(answer.token) : [],
+  );
+  // Nobody has seen the token of an order whose bolt died before it answered.
+  const hasUnseen = scene.history.requests.some(
+    ({ request, answer }) => !answer && (request.type === "token-create" || request.type === "token-renew"),
+  );
+  const isIn = (all: readonly string[], id: string): boolean => all.some((one) => one.startsWith(id));
+  return ids.length > 0 && ids.every((id) => isIn(narrow, id) || (hasUnseen && !isIn(given, id)));
 }
 
 /** Bolts compare the times of two clocks, and one that was restored has forgotten check-ins. */

@@ -229,7 +229,6 @@ test("the advice to drop a former member from policy.accept says what depends on
 });
 
 test.each([
-  "found/restores/machines-are-restored-while-their-adopter-hands-them-on",
   "found/membership/the-last-member-changes-its-address",
   "limits/a-machine-forgets-that-it-enrolled",
   "limits/a-restored-bolt-forgets-a-harmed-machine",

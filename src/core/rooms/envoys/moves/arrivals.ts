@@ -20,6 +20,7 @@ import { countRun } from "../runs/hours.ts";
 import type { EnvoysContext, EnvoysContinuation, EnvoysRoom } from "../state.ts";
 import { recount } from "./departures.ts";
 import { arrivalOf, handedWrite } from "./handed.ts";
+import { arrivalWrites } from "./last-state.ts";
 
 type Listing = Extract<EnvoysContinuation, { type: "listed" }>;
 
@@ -84,7 +85,7 @@ export function onListed(room: EnvoysRoom, listing: Listing, ctx: EnvoysContext)
   }
   // The record of an agent that has arrived meanwhile is being stored without the end of its setting.
   const arriving = listing.taken.filter(({ envoy }) => room.writing.get(envoy)?.state.type === "held");
-  const writes = arriving.map(({ envoy }) => handedWrite(envoy, null));
+  const writes = arriving.flatMap(({ envoy }) => arrivalWrites(envoy));
   if (writes.length > 0) ctx.store(writes, [], null);
   answerSource(room, listing, ctx);
 }

@@ -2,6 +2,7 @@
 import { entryOf } from "../../../fleet-model/agent-table.ts";
 import { isUnderway, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
 import { noHealth } from "../../../fleet-model/run.ts";
+import type { EnvoyId } from "../../../kernel/id.ts";
 import type { Write } from "../../../protocol/durable.ts";
 import type { World } from "../../context.ts";
 import type { EnvoysRoom } from "../state.ts";
@@ -32,5 +33,11 @@ export function handedWrites(room: EnvoysRoom, record: EnvoyRecord, world: World
   const departure = departureBy(room, record, world);
   const earlier = room.handed.machines.get(record.envoy);
   const isOver = earlier !== undefined && !isOfRecord(earlier, record);
+  if (isOver && earlier.from !== null && record.state.type === "held") return arrivalWrites(record.envoy);
   return departure !== null || isOver ? [handedWrite(record.envoy, departure)] : [];
+}
+
+/** The state that came along has to go: after a restart, its last run would pass for one that is stored here. */
+export function arrivalWrites(envoy: EnvoyId): Write[] {
+  return [handedWrite(envoy, null), { type: "health", envoy, health: noHealth }];
 }

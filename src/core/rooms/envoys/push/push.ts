@@ -165,7 +165,7 @@ function storeNextPage(room: EnvoysRoom, number: number, job: PushJob, ctx: Envo
   if (envoys.length === 0 || job.dryRun) return answerIfDone(room, number, job, ctx);
   const { now, wallMs } = ctx.world;
   const writes = envoys.map((envoy) => {
-    const absent = { seenMs: 0, cadenceMs: 0, isOffline: true, ...room.absent.heard.get(envoy) };
+    const absent = { seenMs: 0, cadenceMs: 0, isOffline: true, isPushed: false, ...room.absent.heard.get(envoy) };
     const presence = room.served.presenceOf(envoy, now, wallMs) ?? absent;
     return { type: "presence", envoy, presence: { ...presence, isPushed: true } } as const;
   });

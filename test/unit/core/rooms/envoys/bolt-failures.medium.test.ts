@@ -111,7 +111,8 @@ test("a fenced bolt that lives does not tell of all whom it ever took out", () =
   const rows = new OwnRows({
     ledger: new Ledger(entries),
     ownFleet: new OwnFleet({ history: null, dirty, agents: noAgents }),
-    served: { agentOf: () => undefined, absent: () => new Set() },
+    served: { agentOf: () => undefined, absent: () => new Map() },
+    handed: { leaving: new Map() },
   } as never);
   const view = { fenced: new Map([[self, []]]), admitted: [], members: [] };
   const world = {
