@@ -97,7 +97,11 @@ export function formsText(chosen: readonly string[] = []): string {
     return lines.length === 0 ? [] : [...heading, ...lines, ""];
   };
   return [
-    ...section(steps, stepsHeading, `  Every step takes dry_run. ${dryRun.description ?? ""}\n  Every step takes when. ${when.description ?? ""}`),
+    ...section(
+      steps,
+      stepsHeading,
+      `  Every step takes dry_run. ${dryRun.description ?? ""}\n  Every step takes when. ${when.description ?? ""}`,
+    ),
     ...section(faults, faultsHeading),
     "Times are 200ms, 5s, 10m; a share is 20%; a range 1ms..20ms. More: docs/simulator/scenarios.md\n",
   ].join("\n");

@@ -203,11 +203,7 @@ async function fuzz(files: readonly WrittenFile[], options: FuzzOptions): Promis
       const advice = isCutShort
         ? `\n      shrinking was cut short; to finish it: vigosim shrink ${quoted(run.file)}${modeFlags(options)}`
         : "";
-      output.add(
-        { report: run, timeline },
-        failureText(run, first, options) + advice,
-!isTimed || first === failure,
-      );
+      output.add({ report: run, timeline }, failureText(run, first, options) + advice, !isTimed || first === failure);
     }
   }
   const limitations = limitationsIn(reached);
@@ -281,7 +277,8 @@ function replayHistory(file: string, options: FuzzOptions): void {
   const breach = judgeHistory(read.value.history);
   const head = `${sanitizeForTerminal(file)}  (${countText(read.value.history.length, "step")})`;
   const again = `again: vigosim fuzz --history ${sanitizeForTerminal(quoted(file))}`;
-  const text = breach === null ? `pass  ${head}` : `FAIL  ${head}\n      ${breach.oracle}: ${breach.text}\n      ${again}`;
+  const text =
+    breach === null ? `pass  ${head}` : `FAIL  ${head}\n      ${breach.oracle}: ${breach.text}\n      ${again}`;
   const output = new RunOutput(options);
   output.add({ report: { ...historyReport(read.value.seed, breach), file }, timeline: null }, text);
   output.finish();

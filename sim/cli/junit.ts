@@ -49,7 +49,8 @@ export function suitesOfRuns(runs: readonly RunReport[], textOf = plainText): Ju
   for (const run of runs) {
     const { scenario, file, seed, on, wall_ms, violations } = run;
     const [first] = violations;
-    const failure = first === undefined ? null : { type: first.oracle, message: violationText(first), text: textOf(run) };
+    const failure =
+      first === undefined ? null : { type: first.oracle, message: violationText(first), text: textOf(run) };
     const name = `seed ${seed}${on === undefined ? "" : ` on ${on}`}`;
     const properties = (run.limitations ?? []).map((one) => ["known-limitation", limitationText(one)] as const);
     const output = [...caveatLines(run), ...warningLines(run)];

@@ -41,7 +41,8 @@ export class RunOutput {
     const timeline = this.hasRoomForTimeline() ? run.timeline : null;
     if (timeline !== null) this.#timelines++;
     this.#runs.push({ ...run, timeline });
-    const lines = (): string => text ?? linesOf(report, repeatCommand(report, this.#options), false, this.#options.report);
+    const lines = (): string =>
+      text ?? linesOf(report, repeatCommand(report, this.#options), false, this.#options.report);
     if (!report.ok) this.#failureTexts.set(report, lines());
     this.#junit?.saveIfDue();
     if (!isPrinted) this.#hasUnprinted = true;

@@ -39,7 +39,12 @@ export function showAnswers([one, ...others]: readonly ScenarioFile[], options: 
   for (const name of ["seeds", "trace", "junit", "report"] as const)
     if (options[name] !== undefined)
       process.stderr.write(`--${name} has no effect beside --until. To use it, leave out --until and --show.\n`);
-  const play = { seed: options.seed ?? scenario.seed, inBytes: options.bytes, realCrypto: options.realCrypto, keepRecords: 0 };
+  const play = {
+    seed: options.seed ?? scenario.seed,
+    inBytes: options.bytes,
+    realCrypto: options.realCrypto,
+    keepRecords: 0,
+  };
   const isSingle = until.length * show.length * ask.length === 1;
   const all: object[] = [];
   let untouched: ScenarioRun | null = null;
@@ -53,11 +58,17 @@ export function showAnswers([one, ...others]: readonly ScenarioFile[], options: 
     for (const [at, { bolt, words }] of asked.entries()) {
       const { text = "", json = null } = answers[at] ?? {};
       if (isSingle && json === null)
-        return refuse({ code: "BOLT_DOWN", message: `${bolt} gives no answer then.`, next: "another time, or another bolt" });
+        return refuse({
+          code: "BOLT_DOWN",
+          message: `${bolt} gives no answer then.`,
+          next: "another time, or another bolt",
+        });
       const entry = { at_ms: atUs / 1_000, bolt, question: words, answer: json };
       all.push(entry);
-      if (output === "text") process.stdout.write(isSingle ? text : `== ${durationText(micros(atUs))} at ${bolt}: ${words}\n${text}\n`);
-      else if (output === "jsonl") process.stdout.write(isSingle ? rowsOf(json).map(jsonLine).join("") : jsonLine(entry));
+      if (output === "text")
+        process.stdout.write(isSingle ? text : `== ${durationText(micros(atUs))} at ${bolt}: ${words}\n${text}\n`);
+      else if (output === "jsonl")
+        process.stdout.write(isSingle ? rowsOf(json).map(jsonLine).join("") : jsonLine(entry));
       else if (isSingle) process.stdout.write(jsonText(json));
     }
   }

@@ -62,7 +62,10 @@ export class DrainTimes {
 
   samples(nowUs: number): Sample[] {
     for (const [bolt, drain] of this.#open) this.#look(bolt, drain, nowUs);
-    return [...this.#ended, ...Array.from(this.#open, ([{ name }, { atUs }]) => ({ what: name, atUs, afterUs: Infinity }))];
+    return [
+      ...this.#ended,
+      ...Array.from(this.#open, ([{ name }, { atUs }]) => ({ what: name, atUs, afterUs: Infinity })),
+    ];
   }
 
   #look(bolt: SimProcess, drain: Drain, nowUs: number): void {

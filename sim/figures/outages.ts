@@ -56,7 +56,8 @@ export class OutageWatch implements ServiceWatch<SimEnvoy> {
   }
 
   #begin(envoy: SimEnvoy, atUs: number, isRefused = false): void {
-    if ((isRefused || envoy.servedMs !== null) && envoy.isUp() && !this.#sinceUs.has(envoy)) this.#sinceUs.set(envoy, atUs);
+    if ((isRefused || envoy.servedMs !== null) && envoy.isUp() && !this.#sinceUs.has(envoy))
+      this.#sinceUs.set(envoy, atUs);
   }
 }
 

@@ -63,7 +63,11 @@ export function openScenarios(paths: readonly string[], check?: ScenarioCheck): 
 }
 
 /** `extending` has the files that wait for this one. If it names other files, its text becomes that of the whole. */
-function openFile(file: string, extending: readonly string[], check?: ScenarioCheck): ScenarioFile | readonly Problem[] {
+function openFile(
+  file: string,
+  extending: readonly string[],
+  check?: ScenarioCheck,
+): ScenarioFile | readonly Problem[] {
   const text = decodeText(readFileSync(file));
   if (typeof text !== "string") return [textProblem("SCENARIO_INVALID", file, text)];
   const chain = [...extending, file];
@@ -71,7 +75,9 @@ function openFile(file: string, extending: readonly string[], check?: ScenarioCh
     const problems: Problem[] = [];
     if (readable(base, statSync(base), problems).length === 0) return problems;
     const opened = openFile(base, chain);
-    return "scenario" in opened ? { content: scenarioContent(opened.text ?? ""), warnings: opened.warnings ?? [] } : opened;
+    return "scenario" in opened
+      ? { content: scenarioContent(opened.text ?? ""), warnings: opened.warnings ?? [] }
+      : opened;
   });
   const loaded = loadScenario(text, file, check, (content) => others.include(content));
   if (!loaded.ok) return [...others.problems, ...loaded.problems];
@@ -91,7 +97,12 @@ export function withOverrides(opened: ScenarioFile, overrides: readonly string[]
     const { line, column } = own.get(warning.path) ?? { line: 1, column: 1 };
     return { ...warning, line, column };
   });
-  return { ...opened, scenario: changed.scenario, text: contentText(changed.content), warnings: [...ofOthers, ...warnings] };
+  return {
+    ...opened,
+    scenario: changed.scenario,
+    text: contentText(changed.content),
+    warnings: [...ofOthers, ...warnings],
+  };
 }
 
 /** Warnings about things that are played as written, but were probably not meant. */

@@ -7,7 +7,9 @@ import type { Include, PlacedComplaint } from "../scenario/load.ts";
 import { readServerSettings, withServerSettings, type ServerSettings } from "./server-settings.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
-type OpenBase = (path: string) => { readonly content: object; readonly warnings: readonly Problem[] } | readonly Problem[];
+type OpenBase = (
+  path: string,
+) => { readonly content: object; readonly warnings: readonly Problem[] } | readonly Problem[];
 
 /** They say what one file is for. */
 const notInherited: ReadonlySet<string> = new Set(["name", "about", "rules", "catches", "stacks_in"]);
@@ -44,7 +46,9 @@ export class OtherFiles {
     const servers = new Map(configs.flatMap(([bolt, config]) => this.#server(bolt, config)));
     if (this.#complaints.length > 0) return { complaints: this.#complaints };
     const bolts = withServerSettings(fieldsOf(own["bolts"]), fieldsOf(base["bolts"]), servers, this.warnings);
-    const lists = addedUp.flatMap((key) => (Array.isArray(own[key]) ? [[key, [...listOf(base[key]), ...listOf(own[key])]] as const] : []));
+    const lists = addedUp.flatMap((key) =>
+      Array.isArray(own[key]) ? [[key, [...listOf(base[key]), ...listOf(own[key])]] as const] : [],
+    );
     this.whole = { name: own["name"], ...merged(base, { ...own, bolts }), ...Object.fromEntries(lists) };
     return {
       content: this.whole,
@@ -70,10 +74,12 @@ export class OtherFiles {
     this.warnings.push(...opened.warnings);
     const base = fieldsOf(opened.content);
     const [from, to] = [stacksPlace(path, base), stacksPlace(this.#chain.at(-1) ?? "", own)];
-    const steps = listOf(base["steps"]).map(fieldsOf).map((step) => {
-      const { stacks } = step;
-      return typeof stacks === "string" ? { ...step, stacks: relative(to, resolve(from, stacks)) || "." } : step;
-    });
+    const steps = listOf(base["steps"])
+      .map(fieldsOf)
+      .map((step) => {
+        const { stacks } = step;
+        return typeof stacks === "string" ? { ...step, stacks: relative(to, resolve(from, stacks)) || "." } : step;
+      });
     return Object.fromEntries(Object.entries({ ...base, steps }).filter(([key]) => !notInherited.has(key)));
   }
 
@@ -84,7 +90,8 @@ export class OtherFiles {
     if (statSync(path).size > configBytesMax) this.#complain(place, "This is too large for a server.yaml.", named);
     else {
       const text = decodeText(readFileSync(path));
-      const read = typeof text === "string" ? readServerSettings(text, path, bolt) : [textProblem("CONFIG_INVALID", path, text)];
+      const read =
+        typeof text === "string" ? readServerSettings(text, path, bolt) : [textProblem("CONFIG_INVALID", path, text)];
       if ("own" in read) return [[bolt, read]];
       this.#refuseFor(read, place, named);
     }

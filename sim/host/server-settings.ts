@@ -24,7 +24,10 @@ const modeled =
 const ofAllBolts: ReadonlySet<string> = new Set(["checkin", "forget_after"]);
 
 export function readServerSettings(text: string, file: string, bolt: string): ServerSettings | readonly Problem[] {
-  const read = readServerConfig(text, file, { hostname: `${bolt.replaceAll("_", "-")}.example.com`, folder: dirname(file) });
+  const read = readServerConfig(text, file, {
+    hostname: `${bolt.replaceAll("_", "-")}.example.com`,
+    folder: dirname(file),
+  });
   if (!read.ok) return read.problems;
   const { config } = read;
   const { standby, standbyOf, sync, journalBytes } = config.peers;

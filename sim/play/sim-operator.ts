@@ -160,7 +160,12 @@ function heldInvite(run: ScenarioRun, ask: Ask, bundle: Bundle, tokenSeed: Secre
   };
 }
 
-function heldToken(run: ScenarioRun, minter: SimProcess, token: SignedEnrollmentToken, stepId?: string): HeldToken<SimEnvoy> {
+function heldToken(
+  run: ScenarioRun,
+  minter: SimProcess,
+  token: SignedEnrollmentToken,
+  stepId?: string,
+): HeldToken<SimEnvoy> {
   const endpoints = [endpointOf(minter)];
   return {
     enroll: (hostname, beside) => enroll(run, { hostname, token, endpoints }, beside, stepId),

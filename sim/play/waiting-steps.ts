@@ -27,7 +27,9 @@ export function withMoments(scenario: Scenario, begin: (trial: Scenario) => Scen
   const endUs = endOf(scenario);
   for (let us = Math.max(fromUs, Math.min(...waiting.map(({ step }) => step.at))); us < endUs; us += lookEveryUs) {
     run.world.run(us);
-    const due = new Set<ScenarioEvent>(waiting.flatMap(({ step, state }) => (step.at <= us && holds(observed, state) ? step : [])));
+    const due = new Set<ScenarioEvent>(
+      waiting.flatMap(({ step, state }) => (step.at <= us && holds(observed, state) ? step : [])),
+    );
     if (due.size === 0) continue;
     const begun = steps.map((event) => (due.has(event) ? beginningAt(event, us + 1) : event));
     return withMoments({ ...scenario, steps: begun }, begin, us + lookEveryUs);

@@ -17,7 +17,14 @@ const lostAnswers: Readonly<Record<LostOrder["answer"], string>> = {
 };
 
 /** A line for each, not yet sanitized. */
-export function caveatLines({ limitations = [], waiting = [], sides, unjudged, unfollowed, figures }: Caveats): string[] {
+export function caveatLines({
+  limitations = [],
+  waiting = [],
+  sides,
+  unjudged,
+  unfollowed,
+  figures,
+}: Caveats): string[] {
   const lost = figures?.lost_orders ?? [];
   return [
     ...lost.slice(0, lostNamedMax).map(lostText),

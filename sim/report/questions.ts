@@ -37,14 +37,20 @@ interface Asked {
   readonly status: StatusJson;
   /** `onAnswer` gets no refusal: that is the answer to the question. */
   send(request: AdminRequest, onAnswer: (answer: AdminAnswer) => void): void;
-  show<Row>(listing: Listing<Row>, around?: { readonly above: readonly string[]; readonly below: readonly string[] }): void;
+  show<Row>(
+    listing: Listing<Row>,
+    around?: { readonly above: readonly string[]; readonly below: readonly string[] },
+  ): void;
 }
 
 const answerWithinUs = 60_000_000;
 
 /** Takes the words as they would follow `vigocli`. */
 export function questionOf(words: string, run: Pick<ScenarioRun, "find">): Question | Refusal {
-  const short = words.trim().replace(/\s+/gu, " ").replace(/^(?:vigocli )?(?:spanner )?(?:bolt )?/u, "");
+  const short = words
+    .trim()
+    .replace(/\s+/gu, " ")
+    .replace(/^(?:vigocli )?(?:spanner )?(?:bolt )?/u, "");
   const reading = (ask: Question["ask"]): Question => ({ sendsRequests: false, ask });
   if (short === "status") return reading((asked) => asked.show(statusListing(asked.status)));
   if (short === "doctor")
@@ -53,10 +59,20 @@ export function questionOf(words: string, run: Pick<ScenarioRun, "find">): Quest
   if (short === "envoys list") return { sendsRequests: true, ask: (asked) => askEnvoys(asked, []) };
   const [, name] = /^drain-status (\S+)$/u.exec(short) ?? [];
   if (name === undefined)
-    return { code: "USAGE_INVALID", message: "A simulated bolt takes no such question.", value: words, next: `ask one of ${questionForms}` };
+    return {
+      code: "USAGE_INVALID",
+      message: "A simulated bolt takes no such question.",
+      value: words,
+      next: `ask one of ${questionForms}`,
+    };
   const drained = run.find(name);
   if (drained === undefined)
-    return { code: "BOLT_UNKNOWN", message: "The run has no such bolt.", value: name, next: "name a bolt of the scenario" };
+    return {
+      code: "BOLT_UNKNOWN",
+      message: "The run has no such bolt.",
+      value: name,
+      next: "name a bolt of the scenario",
+    };
   return {
     sendsRequests: true,
     ask: (asked) =>
@@ -67,12 +83,17 @@ export function questionOf(words: string, run: Pick<ScenarioRun, "find">): Quest
 }
 
 /** Puts all questions at this moment, and lets the run go on only as long as their requests take. */
-export function answersOf(run: ScenarioRun, all: readonly { readonly bolt: string; readonly question: Question }[]): Answer[] {
+export function answersOf(
+  run: ScenarioRun,
+  all: readonly { readonly bolt: string; readonly question: Question }[],
+): Answer[] {
   const answers = all.map((): Answer | null => null);
   const { world } = run;
   const untilUs = world.loop.nowUs + answerWithinUs;
   // What is only read comes first, before any request has changed the run.
-  const inOrder = [...all.entries()].sort(([, a], [, b]) => Number(a.question.sendsRequests) - Number(b.question.sendsRequests));
+  const inOrder = [...all.entries()].sort(
+    ([, a], [, b]) => Number(a.question.sendsRequests) - Number(b.question.sendsRequests),
+  );
   for (const [at, { bolt, question }] of inOrder) {
     const server = run.bolt(bolt);
     const status = server.status();
@@ -85,7 +106,8 @@ export function answersOf(run: ScenarioRun, all: readonly { readonly bolt: strin
 
 function askedAt(run: ScenarioRun, server: SimProcess, status: StatusJson, onAnswer: (answer: Answer) => void): Asked {
   const nowMs = server.wallMs();
-  const textOf = (lines: readonly string[] = []): string => lines.map((line) => `${sanitizeForTerminal(line, 1_000)}\n`).join("");
+  const textOf = (lines: readonly string[] = []): string =>
+    lines.map((line) => `${sanitizeForTerminal(line, 1_000)}\n`).join("");
   return {
     server,
     status,
@@ -116,7 +138,9 @@ function askEnvoys(asked: Asked, before: readonly Page[]): void {
     if (page.type !== "envoys") return;
     const pages = [...before, page];
     if (page.next !== null) return askEnvoys(asked, pages);
-    const rows = pages.flatMap(({ envoys, agents }) => envoys.map((one) => ({ ...one, agent: agents?.get(one.envoy) ?? null })));
+    const rows = pages.flatMap(({ envoys, agents }) =>
+      envoys.map((one) => ({ ...one, agent: agents?.get(one.envoy) ?? null })),
+    );
     const lastSeen = Object.fromEntries(pages.flatMap((one) => Object.entries(one.lastSeen ?? {})));
     const bolts = page.bolts.map(sourceJson);
     const complete = pages.every((one) => one.complete);

@@ -65,13 +65,17 @@ export function loadScenario(text: string, file: string, check?: ScenarioCheck, 
 }
 
 /** Validates one content. `asWritten` then leads from a path in the scenario to its place in that content. */
-function validator(include?: Include): { readonly validate: typeof validateValue; readonly asWritten: (path: Path) => Path } {
+function validator(include?: Include): {
+  readonly validate: typeof validateValue;
+  readonly asWritten: (path: Path) => Path;
+} {
   let expanded = withOneBoltEach(undefined);
   return {
     validate(schema, content) {
       const written = inTodaysWords(content);
       const whole = include?.(written) ?? { content: written, asWritten: (path: Path) => path };
-      if ("complaints" in whole) return { ok: false, complaints: whole.complaints.map((one) => ({ ...one, isKey: false })) };
+      if ("complaints" in whole)
+        return { ok: false, complaints: whole.complaints.map((one) => ({ ...one, isKey: false })) };
       const single = withOneBoltEach(whole.content);
       expanded = { content: single.content, asWritten: (path) => whole.asWritten(single.asWritten(path)) };
       const judged = validateValue(schema, expanded.content);
@@ -140,7 +144,8 @@ function checked(
 }
 
 function checkSelfContained(scenario: Scenario, complain: Complain): void {
-  const message = "Only a scenario that is read from a file on disk can name another file. Use vigosim run, or loadScenario.";
+  const message =
+    "Only a scenario that is read from a file on disk can name another file. Use vigosim run, or loadScenario.";
   if (scenario.extends !== undefined) complain(["extends"], { message });
   for (const [bolt, { config }] of Object.entries(scenario.bolts.each))
     if (config !== undefined) complain(["bolts", "each", bolt, "config"], { message });

@@ -22,7 +22,8 @@ export function* pointsCsv({ axes, figures, points }: SweepResults): Generator<s
         ? []
         : [[name, unit, one.seeds, one.never, one.median, one.worst, one.worst_seed, one.replay, one.caveat]];
     });
-    for (const tail of tails.length > 0 ? tails : [ofFigure.map(() => "")]) yield lineOf([...head, ...tail, point.refused?.seeds ?? 0]);
+    for (const tail of tails.length > 0 ? tails : [ofFigure.map(() => "")])
+      yield lineOf([...head, ...tail, point.refused?.seeds ?? 0]);
   }
 }
 

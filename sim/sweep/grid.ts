@@ -92,6 +92,9 @@ export function filesOf({ file, axes }: { readonly file: string; readonly axes: 
   return axes.find(({ name }) => name === fileAxis)?.values ?? [file];
 }
 
-export function fileAt({ file, axes }: { readonly file: string; readonly axes: readonly Axis[] }, point: number): string {
+export function fileAt(
+  { file, axes }: { readonly file: string; readonly axes: readonly Axis[] },
+  point: number,
+): string {
   return new Map(settingsAt(axes, point)).get(fileAxis) ?? file;
 }

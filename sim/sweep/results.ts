@@ -20,7 +20,12 @@ export interface Statistic {
   readonly replay: string;
   readonly caveat?: string;
   /** Its value less that of the first file with the same settings, over the seeds that give both a number. */
-  readonly difference?: { readonly seeds: number; readonly median: number; readonly least: number; readonly most: number };
+  readonly difference?: {
+    readonly seeds: number;
+    readonly median: number;
+    readonly least: number;
+    readonly most: number;
+  };
 }
 
 /** The number of seeds that have something in common, and the command that replays the first. */
@@ -119,7 +124,12 @@ export function resultsOf(
   };
 }
 
-function pointOf(plan: SweepPlan, shards: readonly SweepShard[], point: number, byPoint: ReadonlyMap<number, readonly PlacedRun[]>): Point {
+function pointOf(
+  plan: SweepPlan,
+  shards: readonly SweepShard[],
+  point: number,
+  byPoint: ReadonlyMap<number, readonly PlacedRun[]>,
+): Point {
   const runs = byPoint.get(point) ?? [];
   const first = point % (pointCount(plan.axes) / filesOf(plan).length);
   const paired = new Map(first === point ? [] : byPoint.get(first)?.map((run) => [run.seed, run]));
@@ -140,7 +150,12 @@ function pointOf(plan: SweepPlan, shards: readonly SweepShard[], point: number, 
     return [
       [
         name,
-        { ...statistic, replay: replayOf(statistic.worst_seed), ...(caveat !== undefined && { caveat }), ...(difference && { difference }) },
+        {
+          ...statistic,
+          replay: replayOf(statistic.worst_seed),
+          ...(caveat !== undefined && { caveat }),
+          ...(difference && { difference }),
+        },
       ] as const,
     ];
   });

@@ -149,8 +149,12 @@ export function sweepCommandOf({ plan, shard }: Pick<SweepShard, "plan" | "shard
   const { axes, seeds, shards, mode } = plan;
   return (
     [
-      `vigosim sweep ${filesOf(plan).map((file) => quoted(file)).join(" ")}`,
-      ...axes.filter(({ name }) => name !== fileAxis).map(({ name, values }) => `--set ${quoted(`${name}=${values.join(",")}`)}`),
+      `vigosim sweep ${filesOf(plan)
+        .map((file) => quoted(file))
+        .join(" ")}`,
+      ...axes
+        .filter(({ name }) => name !== fileAxis)
+        .map(({ name, values }) => `--set ${quoted(`${name}=${values.join(",")}`)}`),
       `--seeds ${seeds.join("..")}`,
       ...(shards > 1 ? [`--shard ${shard}/${shards}`] : []),
     ].join(" ") + modeFlags(mode)

@@ -56,7 +56,9 @@ export function columnsOf({ axes, points }: SweepResults, shown: readonly Figure
     ...troubles.map((name) => ({ name, of: (point: Point) => String(point[name]?.seeds ?? 0) })),
     ...shown.flatMap((name) => [
       { name, of: (point: Point) => statisticText(point, name) },
-      ...(hasDifferences(points, name) ? [{ name: "difference", of: (point: Point) => differenceText(point, name) }] : []),
+      ...(hasDifferences(points, name)
+        ? [{ name: "difference", of: (point: Point) => differenceText(point, name) }]
+        : []),
     ]),
   ];
 }

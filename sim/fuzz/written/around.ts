@@ -125,7 +125,9 @@ export class Surroundings {
   #withRepetitions(draft: Draft, script: Script, trial: Trial<unknown>, player: Player<unknown>): Draft | null {
     const { entries } = draft;
     const faults = entries.filter(({ origin }) => origin === null).map(({ step }) => step);
-    const moved = entries.filter(({ origin, step }) => origin !== null && "fault" in step && step.at !== this.#written.content.steps[origin]?.at);
+    const moved = entries.filter(
+      ({ origin, step }) => origin !== null && "fault" in step && step.at !== this.#written.content.steps[origin]?.at,
+    );
     const firstUs = Math.min(...[...faults, ...moved.map(({ step }) => step)].map(({ at }) => usOf(at)));
     for (const [nowUs, run] of looks(script.scenario, trial, firstUs)) {
       const calmUs = Math.max(nowUs, ...faults.filter(({ at }) => usOf(at) <= nowUs).map(endUsOf));

@@ -19,7 +19,10 @@ function switchOffSoon(simulator: Simulator, hostnames: readonly string[]): void
     const at = micros(simulator.world.loop.nowUs);
     const enrolling = new Set(simulator.world.envoys.flatMap((one) => (one.servedMs === null ? one.hostname : [])));
     for (const envoys of hostnames) if (!enrolling.has(envoys)) simulator.cause({ at, fault: "agent-crash", envoys });
-    switchOffSoon(simulator, hostnames.filter((hostname) => enrolling.has(hostname)));
+    switchOffSoon(
+      simulator,
+      hostnames.filter((hostname) => enrolling.has(hostname)),
+    );
   });
 }
 
@@ -52,7 +55,11 @@ export const enrollmentSteps = [
             const simulator = operator.simulator?.();
             const off = Math.round((step.envoys * (step.off ?? 0)) / 1_000_000);
             const numbers = Array.from({ length: off }, (_, at) => Math.ceil(((at + 1) * step.envoys) / off));
-            if (simulator !== undefined) switchOffSoon(simulator, numbers.map((number) => numbered(hostname, number)));
+            if (simulator !== undefined)
+              switchOffSoon(
+                simulator,
+                numbers.map((number) => numbered(hostname, number)),
+              );
           },
         });
       };

@@ -39,7 +39,10 @@ export function stepKind<Verb extends string, Fields extends Shape>(
   verb: Verb,
   { about, fields, ...rest }: { about: string; fields: Fields } & Omit<StepKind<Verb, Fields>, "form">,
 ): StepKind<Verb, Fields> {
-  return { form: z.strictObject({ at, id, when, dry_run: dryRun, do: z.literal(verb), ...fields }).describe(about), ...rest };
+  return {
+    form: z.strictObject({ at, id, when, dry_run: dryRun, do: z.literal(verb), ...fields }).describe(about),
+    ...rest,
+  };
 }
 
 /** Declares a kind of step that only the simulator can play, for the reason `notReal`. */

@@ -293,5 +293,7 @@ test("each order that dies with its bolt is named, with what its operator was to
     [30_000, "confirmed"],
     [40_000, "unconfirmed"],
   ]);
-  expect(linesOf(reportOf("", verdict, 0), "")).toContain("lost order: pin on b3 at 20 s, which had not been confirmed");
+  expect(linesOf(reportOf("", verdict, 0), "")).toContain(
+    "lost order: pin on b3 at 20 s, which had not been confirmed",
+  );
 });

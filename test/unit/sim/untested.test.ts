@@ -53,7 +53,9 @@ test.each([
 });
 
 test("SM-104 a refusal passes if it is expected, or overcome by the step's own retry", () => {
-  expect(violations([takeover], { expect: [{ at: "20s", expect: { answer: "early", is: ["NOT_DEAD"] } }] })).toEqual([]);
+  expect(violations([takeover], { expect: [{ at: "20s", expect: { answer: "early", is: ["NOT_DEAD"] } }] })).toEqual(
+    [],
+  );
   expect(violations([{ at: "500ms", fault: "crash", bolt: "b1", until: "2s" }])).toEqual([]);
 });
 

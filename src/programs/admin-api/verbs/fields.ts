@@ -83,4 +83,3 @@ export function withSources<Answer extends { readonly bolts: readonly EnvoySourc
 ): Omit<Answer, "bolts"> & { readonly bolts: readonly SourceJson[] } {
   return { ...answer, bolts: answer.bolts.map(sourceJson) };
 }
-
