@@ -3,7 +3,7 @@
  * alone, so what was done by hand is a file for `vigosim run`. A click that ends a fault sets the fault's `until`.
  */
 import { append } from "../../src/core/kernel/collections.ts";
-import type { History, LinkFault } from "../report/history.ts";
+import { textAt, type History, type LinkFault } from "../report/history.ts";
 import { faultsBetween, fieldAt, linkFaultsAt, rosterGroups, strikes } from "../report/snapshot.ts";
 import { valueAt, withItem, withKey } from "./yaml-edits.ts";
 
@@ -112,14 +112,15 @@ function endFaults(edit: Edit, faults: readonly LinkFault[]): string {
   return [...steps].reduce((text, step) => withKey(text, ["steps", step], "until", momentText(edit.atUs)), edit.text);
 }
 
-/** Adds two servers that present one invite at the same moment, to two bolts if there are two. */
+/** Adds two servers that present one invite at the same moment, to two bolts of its spanner if there are two. */
 function race(edit: Edit, minter: string): string {
   const { text, history, atUs } = edit;
   const invite = unusedName(text, "race");
   const joiners = ["x", "y"].map((stem) => unusedName(text, stem));
   const members = rosterGroups(history, atUs).flatMap(({ bolts }) => bolts);
   const running = members.filter((bolt) => fieldAt(history, bolt, "process", atUs) === "running");
-  const others = running.map((bolt) => history.bolts[bolt]).filter((name) => name !== minter);
+  const peers = history.states[history.bolts.indexOf(minter)]?.peers;
+  const others = running.flatMap((bolt) => (textAt(history, peers?.[bolt], atUs) === "" ? [] : history.bolts[bolt]));
   const at = momentText(atUs + gridUs / 2);
   return withSteps({ ...edit, text: withServers(text, joiners) }, [
     { do: "invite", on: minter, as: invite },

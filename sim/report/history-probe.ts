@@ -33,6 +33,7 @@ import { endOf } from "../scenario/bounds.ts";
 import { namerOf } from "../world/names.ts";
 import { sitesOf } from "../scenario/sites.ts";
 import { waitsAt } from "./waits.ts";
+import { firstQuestion } from "./why.ts";
 
 /** The part of a run that is recorded, counted in records of its trace. */
 export interface Stretch {
@@ -231,7 +232,7 @@ export class HistoryProbe implements Probe {
 
   /**
    * The event that began the longest wait of the violation's bolt, if that has lasted. Else the event of the violation,
-   * the last refusal before it, or the last event at that bolt.
+   * the last refusal before it, the sending of a missing row that was lost, or the last event at that bolt.
    */
   #suspect([first]: Verdict["violations"], history: History): number {
     if (first === undefined) return 0;
@@ -241,7 +242,13 @@ export class HistoryProbe implements Probe {
     if (first.event !== 0 && first.bolt !== "") return first.event;
     const refusal = this.#run.eventLog.entries().findLast(({ type, atUs }) => type === "refusal" && atUs <= first.atUs);
     const last = this.#events.findLast(([atUs, , , lane]) => lane === bolt && bolt >= 0 && atUs <= first.atUs);
-    return refusal?.event ?? last?.[1] ?? 0;
+    const { who, topic } = firstQuestion(history, first.atUs);
+    const lostRow = history.messages.find(({ to, lost, topics }) => {
+      return (
+        lost !== null && history.bolts[to] === who && history.topics[topic]?.kind === "row" && topics.includes(topic)
+      );
+    });
+    return refusal?.event ?? lostRow?.event ?? last?.[1] ?? 0;
   }
 
   /** The text of an event that was no input of any bolt. */

@@ -58,29 +58,33 @@ export function reportPage(
   const more = runs.length - shown.length;
   const moreFailed = Math.max(0, failed.length - rowsMax);
   const rest = `${moreFailed === 0 ? "" : `${moreFailed} more failed, and `}${more - moreFailed} more passed.`;
+  const told = runs.filter(({ timeline, story }) => timeline !== null || story !== undefined);
+  // The script reads the same address, and opens that run first.
+  const ids = new Map(told.map((run, at) => [run, `run=${at + 1}`]));
   const body = markup`<main class="report">
 <h1>${count}, <span class="${failed.length === 0 ? "pass" : "fail"}">${verdict}</span></h1>
 <p>Run the command in a row to reproduce that run. The same file, seed and build always give the same fingerprint.</p>
 <table>
 <thead><tr>${columns.map((column) => markup`<th>${column}</th>`)}</tr></thead>
 <tbody>
-${shown.map(({ report }) => rowOf(report, mode, runs.length <= unfoldedMax))}
+${shown.map((run) => rowOf(run.report, mode, runs.length <= unfoldedMax, runs.length > 1 ? ids.get(run) : undefined))}
 </tbody>
 </table>
 ${more === 0 ? "" : markup`<p>${rest}</p>`}
 ${figureSummaries(runs.map(({ report }) => report)).map((line) => markup`<p>${line}</p>`)}
-${runs.flatMap((run) => sectionOf(run, mode) ?? [])}
+${Array.from(ids, ([run, id]) => markup`<section id="${id}">${sectionOf(run, mode)}</section>`)}
 </main>`;
   return singleFilePage(`vigosim: ${count}, ${verdict}`, body, assets);
 }
 
-function rowOf(run: RunReport, mode: RunMode, isUnfolded: boolean): Markup {
+function rowOf(run: RunReport, mode: RunMode, isUnfolded: boolean, id: string | undefined): Markup {
   const { scenario, seed, simulated_ms, events, fingerprint } = run;
   const converged = convergenceText(run);
   const warnings = [...caveatLines(run), ...warningLines(run)].map(
     (line) => markup`<div class="warning">${line}</div>`,
   );
-  return markup`<tr><td>${verdictOf(run)}</td><td>${scenario}${converged === null ? "" : markup`<div class="quiet">${converged}</div>`}${warnings}${figureSummary(run, isUnfolded)}</td><td>${seed}</td>
+  const name = id === undefined ? scenario : markup`<a href="#${id}">${scenario}</a>`;
+  return markup`<tr><td>${verdictOf(run)}</td><td>${name}${converged === null ? "" : markup`<div class="quiet">${converged}</div>`}${warnings}${figureSummary(run, isUnfolded)}</td><td>${seed}</td>
 <td>${spanText(simulated_ms)}</td><td>${events}</td><td><code>${fingerprint}</code></td>
 <td><code>${repeatCommand(run, mode)}</code></td></tr>`;
 }
@@ -89,22 +93,20 @@ function verdictOf({ ok }: RunReport): Markup {
   return ok ? markup`<span class="pass">pass</span>` : markup`<span class="fail">FAIL</span>`;
 }
 
-function sectionOf({ report, timeline, story, isUnsaved = false }: ReportedRun, mode: RunMode): Markup | null {
+function sectionOf({ report, timeline, story, isUnsaved = false }: ReportedRun, mode: RunMode): Markup | undefined {
   if (timeline !== null) return runSection(report, timeline, mode, isUnsaved);
-  return story === undefined ? null : realSection(report, story, mode);
+  return story && realSection(report, story, mode);
 }
 
 function realSection(run: RunReport, story: Story, mode: RunMode): Markup {
   const violations = run.violations.map(({ oracle, at_ms, bolt, text }) => {
     return markup`<div class="violated">${violationOf({ oracle, atUs: at_ms * 1_000, bolt, text })}</div>`;
   });
-  return markup`<section>
-<h2>${verdictOf(run)} ${run.scenario}, real on ${run.on ?? ""}</h2>
+  return markup`<h2>${verdictOf(run)} ${run.scenario}, real on ${run.on ?? ""}</h2>
 <p><code>${repeatCommand(run, mode)}</code> plays it again, though never in quite the same order.</p>
 ${violations}
 <h3>The story</h3>
-${logTable(story)}
-</section>`;
+${logTable(story)}`;
 }
 
 function violationOf({ oracle, bolt, atUs, text }: Omit<CauseChain["violation"], "event">): Markup {
@@ -119,8 +121,7 @@ function runSection(run: RunReport, timeline: RunTimeline, mode: RunMode, isUnsa
   const stretch = timeline.isWhole
     ? "the whole run"
     : `from ${preciseText(timeline.fromUs)} to ${preciseText(timeline.untilUs)} of ${spanText(run.simulated_ms)}`;
-  return markup`<section>
-<h2>${verdictOf(run)} ${run.scenario}, seed ${run.seed}</h2>
+  return markup`<h2>${verdictOf(run)} ${run.scenario}, seed ${run.seed}</h2>
 <p><code>${repeatCommand(run, mode)}</code></p>
 ${timeline.source === undefined ? "" : scenarioOf(timeline.source, isUnsaved ? run.file : null)}
 ${timeline.chains.map(chainOf)}
@@ -139,8 +140,7 @@ ${faults.length === 0 ? "" : markup`<h3>What the faults struck</h3><ul>${faults}
 ${run.figures === undefined ? "" : figureTables(run.figures)}
 ${(timeline.machines ?? []).map(machineOf)}
 <h3>The story</h3>
-${timeline.logEntries.length === 0 ? markup`<p>Nothing was logged.</p>` : logTable(timeline)}
-</section>`;
+${timeline.logEntries.length === 0 ? markup`<p>Nothing was logged.</p>` : logTable(timeline)}`;
 }
 
 function scenarioOf(text: string, saveAs: string | null): Markup {

@@ -3,6 +3,7 @@
  * is sampled after each event that may have changed it, and only the differences are kept: each field has a list of
  * changes `[atUs, event, value]`. A value that is a text is stored as its index in `Wording.texts`.
  */
+import { haltText } from "../../src/adapters/status/rollout-text.ts";
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import type { BoltReport, StatusReport } from "../../src/core/protocol/status.ts";
 import { claimTexts } from "../../src/core/roster/rest.ts";
@@ -147,8 +148,10 @@ function fieldsOf(status: StatusReport, bolt: Bolt, { config, name }: SimProcess
 
 function rolloutText({ rollout }: StatusReport): string {
   if (rollout === undefined) return "";
-  const { version, state, wave, waveCount } = rollout;
-  return `version ${version} ${state}${state === "running" || state === "halted" ? ` in wave ${wave} of ${waveCount}` : ""}`;
+  const { version, state, wave, waveCount, halts } = rollout;
+  const where = state === "running" || state === "halted" ? ` in wave ${wave} of ${waveCount}` : "";
+  const why = state === "halted" ? halts.slice(0, 1).flatMap((halt) => [haltText(halt), halt.detail]) : [];
+  return [`version ${version} ${state}${where}`, ...why].filter((part) => part !== "").join(": ");
 }
 
 function peerText({ marks, heardBy, counters }: BoltReport): string {

@@ -84,11 +84,11 @@ export function openQuestions(history: History, atUs: number): Question[] {
   return [...ofBolts.filter(isInside), ...answers, ...ofBolts.filter((one) => !isInside(one))];
 }
 
-/** The question with which a run opens. After a violation it is about a bolt or machine that the violation names. */
+/** The question with which a run opens. After a violation it is about what that names, or a named machine's bolt. */
 export function firstQuestion(history: History, atUs: number): Question {
   const { bolts, focus } = history;
   const open = openQuestions(history, atUs);
-  const named = focus.names.flatMap((name) => open.filter(({ who }) => who === name));
+  const named = [...focus.names, bolts[focus.bolt]].flatMap((name) => open.filter(({ who }) => who === name));
   const [first] = focus.names.length > 0 ? named : open;
   return first ?? { who: bolts[focus.bolt] ?? bolts[0] ?? "", topic: -1, atUs };
 }

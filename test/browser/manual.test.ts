@@ -25,6 +25,15 @@ test("a question leads to its guide, a code to its row, and Back to the results"
   await expectShown("The manual");
   await page.keyboard.type("/<b>zzzz");
   expect(await page.locator("input").inputValue()).toBe("<b>zzzz");
+  for (const [question, first] of Object.entries({
+    tier1: /Interval of heartbeats/u,
+    "how to fuzz in CI": /^Fuzzing in CI [^›]/u,
+    drian: /^[^\n]*drain/iu,
+  })) {
+    await page.locator("input").fill(question);
+    expect.soft((await page.locator("#results li").allInnerTexts())[0], question).toMatch(first);
+  }
+  expect.soft(await page.locator('[href*="HOST:PORT"]').count()).toBe(0);
   for (const [question, place] of Object.entries({
     "Which ports do I have to open in the firewall?": "#operating/server",
     "How do I roll back a bad change?": "#policy/history",

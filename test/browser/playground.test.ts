@@ -1,6 +1,7 @@
 /** The playground, opened as a file without a network. */
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
+import type { Locator } from "playwright-core";
 import { describe, expect, test } from "vitest";
 import { faultsOf, sharedBrowser, type BrowserName } from "../support/browser.ts";
 import { openPlayground } from "../support/playground.ts";
@@ -9,12 +10,77 @@ import { isThorough } from "../support/sampling.ts";
 const top = join(import.meta.dirname, "../..");
 const linkTo = (text: string) => `#scenario=${gzipSync(text).toString("base64url")}`;
 
+/** Whether all of it is on the screen, and not scrolled out of any box. */
+const isInView = (part: Locator) =>
+  part.evaluate<boolean>(
+    Function(`return (element) => new Promise((done) =>
+      new IntersectionObserver(([seen]) => done(seen.intersectionRatio > 0.95)).observe(element))`)() as () => boolean,
+  );
+
 const browsers: BrowserName[] = isThorough ? ["chromium", "firefox"] : ["chromium"];
 
 describe.for(browsers)("in %s", (browserName) => {
   const browser = sharedBrowser(browserName);
   const open = async (address = "") =>
     openPlayground(await browser.open({ offline: true, reducedMotion: "reduce" }), top, address);
+
+  test("the five steps of the guide show what they say", async () => {
+    const opened = await browser.open({ offline: true, viewport: { width: 1280, height: 800 } });
+    const { page, button, verdict, troubles } = await openPlayground(opened, top);
+    const group = (name: string) => page.getByRole("group", { name, exact: true });
+    const shows = (name: string, text: RegExp) => group(name).filter({ hasText: text }).waitFor();
+    const tiles = (version: string) => page.locator(".tile", { has: page.getByText(version, { exact: true }) });
+    await button("free play").click();
+    await tiles("1").nth(14).waitFor();
+
+    await button(/^Roster A: b3/u).click();
+    await button("Isolate").click();
+    await button(/^Heal the link/u)
+      .nth(3)
+      .waitFor();
+    await shows("Rosters", /All bolts hold the same roster/u);
+
+    await button("Publish good").click();
+    await button(/^Roster B: b3 v2/u).waitFor();
+    await tiles("2").nth(2).waitFor();
+    expect(await tiles("1").count()).toBe(12);
+
+    await button("Why?").click();
+    await shows("Why", /messages? \(b3 → b1\).*dropped by the fault "isolate/u);
+    expect(await isInView(group("Why").locator(".findings li").first())).toBe(true);
+
+    await button("Heal all links").click();
+    await shows("Rosters", /All bolts hold the same roster/u);
+    await verdict.getByText(/converged [\d.]+ m?s after the heal/u).waitFor();
+    for (const part of [verdict, group("The spanner"), group("Rosters").getByRole("heading")])
+      expect(await isInView(part)).toBe(true);
+    expect(troubles).toEqual([]);
+  });
+
+  test("a click goes on after the run's end, a halt says why, and a mistake stays in view", async () => {
+    const opened = await browser.open({
+      offline: true,
+      reducedMotion: "reduce",
+      viewport: { width: 1280, height: 800 },
+    });
+    const { page, button, seek, verdict } = await openPlayground(opened, top);
+    await seek(12);
+    await button("Heal all links").click();
+    await verdict.getByText(/FAIL No oracle objects, but the scenario's own expectation/u).waitFor();
+
+    await page.getByRole("textbox").press("Control+End");
+    await page.keyboard.insertText(`${"\n".repeat(30)}fault: partiton`);
+    await page.getByRole("list", { name: "Problems" }).getByRole("listitem").first().waitFor();
+    await expect.poll(() => isInView(page.locator(".cm-activeLine"))).toBe(true);
+
+    await button("free play").click();
+    await seek(182);
+    await page.getByLabel("in waves").check();
+    await button("Publish bad").click();
+    const halt = page.getByRole("group", { name: "Rosters" }).getByText(/halted in wave 1 of 3: web\S+ failed/u);
+    await halt.waitFor();
+    expect(await isInView(halt)).toBe(true);
+  });
 
   test("a bolt that is left down is shown as that, and a failure beside it stays red", async () => {
     const { page, url, button, seek, verdict, fingerprint, troubles } = await open();

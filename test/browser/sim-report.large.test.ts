@@ -74,4 +74,6 @@ test("SM-15 T43 a report of 100,000 events leads from the violation to its cause
   expect(await page.locator("img").count()).toBe(0);
   expect(troubles).toEqual([]);
   expect(await faultsOf(page)).toEqual([]);
+  await page.setViewportSize({ width: 380, height: 700 });
+  await expect.poll(() => page.evaluate("document.documentElement.scrollWidth")).toBe(380);
 });

@@ -26,8 +26,22 @@ test("each point of a plot gives the command of its worst seed, without a networ
   await expect.poll(() => plot.getByRole("status").innerText()).toMatch(/the worst is never.*2 of 2 seeds failed/su);
 
   await page.getByRole("combobox", { name: "Across" }).selectOption("tier1");
+  await page.reload();
+  expect(await page.getByRole("combobox", { name: "Across" }).inputValue()).toBe("tier1");
   await plot.getByRole("button", { name: "loss=0% bolts=3 tier1=30s" }).waitFor();
   expect(await page.getByRole("combobox", { name: "loss" }).inputValue()).toBe("0%");
   expect(await faultsOf(page)).toEqual([]);
   expect(troubles).toEqual([]);
+});
+
+test("eight lines have eight colors", async () => {
+  const cwd = sweepFolder();
+  typed(
+    cwd,
+    "vigosim sweep 'my scenario.yaml' --set bolts=2,3 --set settle=1s,2s,3s,4s,5s,6s,7s,8s --seeds 1..1 --out here",
+  );
+  const { page } = await open({ offline: true });
+  await page.goto(`file://${cwd}/here/sweep.html`);
+  const swatches = "[...document.querySelectorAll('figure:first-of-type span svg')]";
+  expect(await page.evaluate(`new Set(${swatches}.map((one) => getComputedStyle(one).fill)).size`)).toBe(8);
 });

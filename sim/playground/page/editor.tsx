@@ -40,7 +40,8 @@ export function Editor({ session }: { readonly session: Session }): JSX.Element 
         message: textOf(problem),
       };
     });
-    view.dispatch(setDiagnostics(view.state, diagnostics));
+    // The list of problems takes its room from the editor, and must not cover the line that is being typed.
+    view.dispatch(setDiagnostics(view.state, diagnostics), { scrollIntoView: isInvalid && view.hasFocus });
   }, [outcome]);
   const goTo = (problem: Problem): void => {
     view.dispatch({ selection: { anchor: wordAt(view.state.doc, problem).from }, scrollIntoView: true });

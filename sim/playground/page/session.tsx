@@ -103,7 +103,8 @@ export class Session {
     if (this.#isOpening || (outcome !== null && outcome.type !== "played")) return;
     const { atUs: nowUs, plays } = this.#destination();
     this.#clicks.push({ click, nowUs });
-    this.#setCue(momentAfterClick(nowUs), plays);
+    // A click makes the run longer, so a clock that has run out goes on.
+    this.#setCue(momentAfterClick(nowUs), plays || nowUs === this.shown.value?.history.untilUs);
     if (outcome !== null) this.#onOutcome(outcome);
   }
 

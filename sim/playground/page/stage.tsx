@@ -78,6 +78,7 @@ function Verdict({ session, report, standing, history: { violations } }: Props &
   const [unjudged] = caveatLines({ ...(report.unjudged !== undefined && { unjudged: report.unjudged }) });
   const limited = caveatGist({ limitations: report.limitations ?? [] });
   const isUpset = violations.length === 0 && standing.faults.length > 0;
+  const isOnlyUnmet = violations.length > 0 && report.violations.every(({ oracle }) => oracle === "expect");
   const faults = standing.faults.join(", ");
   const upset = isUpset ? `No bug was found; ${standing.effects[0]}` : null;
   const gist =
@@ -90,6 +91,7 @@ function Verdict({ session, report, standing, history: { violations } }: Props &
         ) : (
           <b class={report.ok ? "pass" : "fail"}>{report.ok ? "pass" : "FAIL"}</b>
         )}{" "}
+        {isOnlyUnmet && "No oracle objects, but the scenario's own expectation is unmet: "}
         {gist}
         {limited !== null && `, ${limited}`}
         {warnings.length > 0 && ", with a warning"}
@@ -140,9 +142,14 @@ function Actions({ session, history, atUs, bolt: chosen, setBolt }: Props & Sele
   const shown = session.shown.value;
   const isCurrent = (session.outcome.value?.type ?? "played") === "played";
   const takesOrders = !isDown && rosterGroups(history, atUs).some(({ bolts }) => bolts.includes(chosen));
+  const act = (click: Click): void => {
+    session.click(click);
+    // These buttons stay in reach from the panels, but their effect is in the verdict and the picture.
+    document.querySelector(".stage")?.scrollTo(0, 0);
+  };
   // A button that is really disabled would lose the keyboard's focus.
   const action = (label: string, title: string, click: Click, isPossible = true): JSX.Element => (
-    <button title={title} aria-disabled={!isPossible || !isCurrent} onClick={() => isPossible && session.click(click)}>
+    <button title={title} aria-disabled={!isPossible || !isCurrent} onClick={() => isPossible && act(click)}>
       {label}
     </button>
   );

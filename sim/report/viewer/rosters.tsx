@@ -1,7 +1,7 @@
 /** The captions of the picture: who holds which roster and what it lacks, and what has just happened. */
 import type { JSX } from "preact";
 import { countUntil } from "../history.ts";
-import { lackedRows, machinesAt, rosterGroups } from "../snapshot.ts";
+import { fieldAt, lackedRows, machinesAt, rosterGroups } from "../snapshot.ts";
 import { listText } from "../why.ts";
 import type { Selection } from "./selection.tsx";
 
@@ -19,9 +19,14 @@ export function Rosters({ history, atUs, explain }: Selection): JSX.Element {
   const haveSameRows =
     groups.length > 1 && groups.every((group) => lackedRows(history, group, groups, atUs).length === 0);
   const unplaced = machinesAt(history, atUs).filter(({ bolt, health }) => bolt < 0 && health !== "off").length;
+  const halt = groups
+    .flatMap(({ bolts }) => bolts.filter((bolt) => fieldAt(history, bolt, "process", atUs) === "running"))
+    .map((bolt) => fieldAt(history, bolt, "rollout", atUs))
+    .find((text) => text.includes("halted"));
   return (
     <div role="group" aria-label="Rosters" tabIndex={0}>
       <h3>{headings[groups.length] ?? `The bolts hold ${groups.length} different rosters`}</h3>
+      {halt !== undefined && <p class="fail">{halt}</p>}
       {haveSameRows && <p class="quiet">They differ in a bolt's addresses or its last start.</p>}
       <ul class={haveSameRows ? "brief" : ""}>
         {groups.map((group) => {

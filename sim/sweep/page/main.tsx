@@ -5,25 +5,33 @@
 import { render, type JSX } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { figureText } from "../../figures/table.ts";
+import type { Axis } from "../grid.ts";
 import type { Point, SweepResults } from "../results.ts";
 import { pointText, usualFigures } from "../wording.ts";
 import { drawPlot, type Figure, type Slice } from "./plot.tsx";
 
 function Plots({ results }: { readonly results: SweepResults }): JSX.Element {
   const varied = results.axes.filter(({ values }) => values.length > 1);
-  const [order, setOrder] = useState(varied);
-  const [fixed, setFixed] = useState(new Map<string, string>());
+  // The choices are kept in the address, so that they outlast a reload.
+  const [address, setAddress] = useState(new URLSearchParams(location.hash.slice(1)));
+  const choose = (key: string, value: string): void => {
+    const next = new URLSearchParams({ ...Object.fromEntries(address), [key]: value });
+    history.replaceState(null, "", `#${next.toString()}`);
+    setAddress(next);
+  };
+  const chosenOrder = address.get("axes")?.split(" ") ?? [];
+  const order = varied.toSorted((a, b) => chosenOrder.indexOf(a.name) - chosenOrder.indexOf(b.name));
+  const fixed = ({ name, values }: Axis): string => values.find((one) => one === address.get(name)) ?? values[0] ?? "";
   const [showsAll, setShowsAll] = useState(false);
   const [across, lines, ...others] = order;
   const slice = useMemo((): Slice => {
-    const isShown = ({ set }: Point): boolean =>
-      others.every(({ name, values }) => set[name] === (fixed.get(name) ?? values[0]));
+    const isShown = ({ set }: Point): boolean => others.every((axis) => set[axis.name] === fixed(axis));
     return { across, lines, points: results.points.filter(isShown) };
-  }, [order, fixed]);
+  }, [address]);
   /** Gives this setting the place, and its former place to the setting that was there. */
   const move = (name: string, place: number): void => {
     const from = order.findIndex((axis) => axis.name === name);
-    setOrder(order.map((axis, at) => order[at === place ? from : at === from ? place : at] ?? axis));
+    choose("axes", order.map((_, at) => order[at === place ? from : at === from ? place : at]?.name).join(" "));
   };
   const names = varied.map(({ name }) => name);
   const usual = usualFigures(results);
@@ -36,13 +44,13 @@ function Plots({ results }: { readonly results: SweepResults }): JSX.Element {
             <Choice label="A line for each" value={lines.name} among={names} onChoice={(name) => move(name, 1)} />
           </>
         )}
-        {others.map(({ name, values }) => (
+        {others.map((axis) => (
           <Choice
-            key={name}
-            label={name}
-            value={fixed.get(name) ?? values[0] ?? ""}
-            among={values}
-            onChoice={(value) => setFixed(new Map(fixed).set(name, value))}
+            key={axis.name}
+            label={axis.name}
+            value={fixed(axis)}
+            among={axis.values}
+            onChoice={(value) => choose(axis.name, value)}
           />
         ))}
         <label>

@@ -23,7 +23,6 @@ interface Placed {
   readonly worst: number | undefined;
 }
 
-const colors = 6;
 /** Values that lie further apart than this factor get a logarithmic scale. */
 const linearMax = 50;
 
@@ -80,7 +79,7 @@ export function drawPlot(figure: Figure, { across, lines, points }: Slice, onCho
     color: {
       type: "categorical",
       domain: series,
-      range: Array.from({ length: colors }, (_, at) => `var(--series-${at})`),
+      range: series.map((_, at) => colorOf(at, series.length)),
       legend: lines !== undefined,
       tickFormat: (value: string) => `${lines?.name ?? ""}=${value}`,
     },
@@ -95,6 +94,12 @@ export function drawPlot(figure: Figure, { across, lines, points }: Slice, onCho
   // Plot names its groups without giving them a role, which screen readers do not accept.
   for (const group of drawn.querySelectorAll("g[aria-label]")) group.setAttribute("role", "group");
   return drawn;
+}
+
+/** The hues are spread evenly, and neighbors also differ in lightness. */
+function colorOf(at: number, count: number): string {
+  const color = (lightness: number): string => `oklch(${lightness + 18 * (at % 2)}% 0.14 ${250 + (360 * at) / count})`;
+  return `light-dark(${color(45)}, ${color(66)})`;
 }
 
 function seriesMarks(

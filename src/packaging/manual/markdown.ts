@@ -36,7 +36,8 @@ export function renderPage(path: string, markdown: string, files: Files, include
         return `<h${depth} id="${id}"><a href="#${id}">${this.parser.parseInline(tokens)}</a></h${depth}>\n`;
       },
       link({ href, tokens }) {
-        if (/^[a-z]+:/u.test(href)) return false;
+        // A pattern such as https://HOST:PORT stays text.
+        if (/^[a-z]+:/u.test(href)) return !URL.canParse(href) && escapeHtml(href);
         const text = this.parser.parseInline(tokens);
         const target = targetOf(path, href);
         if (!include(target)) return `${text} (<code>${escapeHtml(target)}</code>)`;

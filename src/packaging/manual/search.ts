@@ -62,6 +62,12 @@ function wordsOf(text: string): string[] {
   return [...(text.match(wordPattern) ?? []), ...verbs.map((verb) => verb.replace(/(ing)? /u, ""))];
 }
 
+/** The word with two neighboring letters swapped, in each way. A fuzzy search counts that as two mistakes. */
+function swapsOf(word: string): string[] {
+  if (!/^[a-z]{5,20}$/iu.test(word)) return [];
+  return Array.from(word.slice(1), (next, at) => word.slice(0, at) + next + word.charAt(at) + word.slice(at + 2));
+}
+
 export interface Found {
   readonly passage: Passage;
   /** The terms of the passage that matched. */
@@ -81,8 +87,12 @@ export class Search {
   find(query: string): Found[] {
     // Only a word that the manual lacks is taken as unfinished or mistyped, so that "port" does not find "sort".
     const isUnknown = (term: string): boolean => this.#index.search(term, { processTerm: String }).length === 0;
+    const processTerm = (word: string): string | null => {
+      const terms = [word, ...swapsOf(word)].map(termOf);
+      return terms.find((term) => term === null || !isUnknown(term)) ?? termOf(word);
+    };
     const scored = this.#index
-      .search(query, { bm25, prefix: isUnknown, fuzzy: (term) => isUnknown(term) && 0.25 })
+      .search(query, { bm25, processTerm, prefix: isUnknown, fuzzy: (term) => isUnknown(term) && 0.25 })
       .flatMap(({ id, score, terms }) => {
         const passage = this.#passages.get(id);
         return passage === undefined ? [] : { passage, terms, score: score * weightOf(passage, query) };
@@ -102,16 +112,16 @@ export class Search {
  * rare among headings, so a heading with it would outweigh the one telling word of a question.
  */
 function weightedText({ title, heading, questions, text }: Passage): string {
-  return `${title} `.repeat(3) + `${heading} ${questions} `.repeat(5) + text;
+  return `${title} `.repeat(3) + `${questions === "" ? heading : title} ${questions} `.repeat(5) + text;
 }
 
 function weightOf({ part, name }: Passage, query: string): number {
   const weight = partWeights[part] ?? 1;
   if (name === "") return weight;
-  // Whoever pastes TOKEN_SPENT, policy.keep or push-lost wants its definition. For plain words, a section says more.
+  // Whoever pastes TOKEN_SPENT, policy.keep, push-lost or tier1 wants its definition. Else a section says more.
   const isPasted =
     query.match(/\w+([_.]\w+)+/gu)?.some((word) => `.${name}`.endsWith(`.${word}`)) === true ||
-    (name.includes("-") && query.trim() === name);
+    (/[-\d]/u.test(query) && `.${name}`.endsWith(`.${query.trim()}`));
   return weight * (isPasted ? 20 : 0.5);
 }
 

@@ -238,6 +238,21 @@ test("after an unmet expectation about all bolts, a report opens at the one that
   expect(firstQuestion(history, 20e6).who).toBe("b3");
 });
 
+test("a machine that lacks a version leads to its bolt, and to the publish whose message was lost", () => {
+  const { history } = recorded(
+    [
+      "at: 5s, do: publish, on: b1, says: first",
+      "at: 6s, do: enroll, on: b3, hostname: web.b3.example.com",
+      "at: 10s, fault: isolate, bolts: b3, until: 25s",
+      "at: 11s, do: publish, on: b2, says: second",
+    ],
+    "settle: 30s\nexpect: [{at: 20s, expect: {version: second}}]",
+  );
+  const { who, topic } = firstQuestion(history, 20e6);
+  expect([who, history.topics[topic]?.version]).toEqual(["b3", 2]);
+  expect(history.events.find(([, id]) => id === history.suspect)?.[0]).toBeCloseTo(11e6, -6);
+});
+
 test("a report shows an exchange that is open, and the event in which its wait began", () => {
   const { history } = recorded(
     [

@@ -101,6 +101,12 @@ test("each race admits one of its two joiners", () => {
   expect(history.story.filter(({ text }) => text.includes("TOKEN_SPENT"))).toHaveLength(2);
 });
 
+test("joiners race in the spanner of the chosen bolt", () => {
+  const two = base.replace("bolts: [b2, b3, b4], by: b1}", "bolts: b2, by: b1}\n  - {at: 1s, do: found, on: b3}");
+  const { history } = clicked(two, { type: "race", bolt: "b3" });
+  expect(history.story.flatMap(({ text }) => /TOKEN_SPENT|WRONG_SPANNER/u.exec(text) ?? [])).toEqual(["TOKEN_SPENT"]);
+});
+
 test("a bad version fails on all machines, and in waves only on its canary", () => {
   const healths = (isStaged: boolean) =>
     machinesAt(clicked(base, { ...publish, isBad: true, isStaged }).history, 40e6).map(({ health }) => health);

@@ -115,6 +115,16 @@ test("SM-15 T43 the page is well-formed, needs nothing else, and nothing of a sc
   expect(markup`<p title="${`"><&'`}">`.toString()).toBe('<p title="&quot;&gt;&lt;&amp;&#39;">');
 });
 
+test("among several runs, a row leads to its section if it has one", () => {
+  const report = reportOf("split.yaml", playLines(split), 1);
+  const { story } = told(split);
+  const page = reportPage(
+    [null, story, story].map((timeline) => ({ report, timeline })),
+    { bytes: false, realCrypto: false },
+  );
+  expect(page.match(/(?<=<a href="#|<section id=")[^"]+/gu)).toEqual(["run=1", "run=2", "run=1", "run=2"]);
+});
+
 test("of a long run the stretch around its first violation is told, and quiet stretches are shortened", () => {
   const long = [
     "name: long",
