@@ -63,7 +63,7 @@ describe.for(browsers)("in %s", (browserName) => {
       reducedMotion: "reduce",
       viewport: { width: 1280, height: 800 },
     });
-    const { page, button, seek, verdict } = await openPlayground(opened, top);
+    const { page, button, seek, verdict, fingerprint } = await openPlayground(opened, top);
     await seek(12);
     await button("Heal all links").click();
     await verdict.getByText(/FAIL No oracle objects, but the scenario's own expectation/u).waitFor();
@@ -74,7 +74,8 @@ describe.for(browsers)("in %s", (browserName) => {
     await expect.poll(() => isInView(page.locator(".cm-activeLine"))).toBe(true);
 
     await button("free play").click();
-    await seek(182);
+    await fingerprint();
+    await page.getByLabel("Moment").press("End");
     await page.getByLabel("in waves").check();
     await button("Publish bad").click();
     const halt = page.getByRole("group", { name: "Rosters" }).getByText(/halted in wave 1 of 3: web\S+ failed/u);
