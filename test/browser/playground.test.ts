@@ -11,11 +11,17 @@ const top = join(import.meta.dirname, "../..");
 const linkTo = (text: string) => `#scenario=${gzipSync(text).toString("base64url")}`;
 
 /** Whether all of it is on the screen, and not scrolled out of any box. */
-const isInView = (part: Locator) =>
-  part.evaluate<boolean>(
-    Function(`return (element) => new Promise((done) =>
-      new IntersectionObserver(([seen]) => done(seen.intersectionRatio > 0.95)).observe(element))`)() as () => boolean,
+const isInView = (part: Locator): Promise<boolean> =>
+  part.evaluate(
+    (element: unknown) =>
+      new Promise<boolean>((done) =>
+        new IntersectionObserver(([seen]) => done(seen.intersectionRatio > 0.95)).observe(element),
+      ),
   );
+/** The browser has it, and the types of Node lack it. */
+declare const IntersectionObserver: new (onSeen: (entries: [{ intersectionRatio: number }]) => void) => {
+  observe(element: unknown): void;
+};
 
 const browsers: BrowserName[] = isThorough ? ["chromium", "firefox"] : ["chromium"];
 
