@@ -50,7 +50,7 @@ test("SM-15 T43 a report of 100,000 events leads from the violation to its cause
   expect(await panel("Why").innerText()).toContain("b10: heartbeats of b7");
 
   await panel("Why").locator("li", { hasText: "dropped" }).first().getByRole("button").click();
-  expect(await panel("Causes").innerText()).toMatch(/step: publish, on b2.*to b7, multicast policy .*dropped/su);
+  expect(await panel("Causes").innerText()).toMatch(/step: publish, on b2.*to b7, multicast [^\n]*dropped/su);
   await page.getByLabel("Second").fill("700");
   await page.keyboard.press("Enter");
   expect(await panel("State").innerText()).toContain(`version 1: ${hostile}`);
