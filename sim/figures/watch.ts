@@ -77,7 +77,8 @@ export class FigureWatch {
     for (const watcher of this.#silences.watchers()) this.#readMarks(watcher);
     const outages = this.#outages.outages();
     const { harms, loop } = this.#run.world;
-    const [rollouts, drains] = [this.#rollouts.samples(), this.#drains.samples(loop.nowUs)];
+    const rollouts = this.#rollouts.samples();
+    const drains = this.#drains.samples(loop.nowUs);
     const lost = this.lostOrders.list();
     this.#final = {
       write_spread: this.#delays("write_spread", this.#spreads.samples()),

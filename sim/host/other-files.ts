@@ -73,7 +73,8 @@ export class OtherFiles {
     if (!("content" in opened)) return this.#refuseFor(opened, ["extends"], named);
     this.warnings.push(...opened.warnings);
     const base = fieldsOf(opened.content);
-    const [from, to] = [stacksPlace(path, base), stacksPlace(this.#chain.at(-1) ?? "", own)];
+    const from = stacksPlace(path, base);
+    const to = stacksPlace(this.#chain.at(-1) ?? "", own);
     const steps = listOf(base["steps"])
       .map(fieldsOf)
       .map((step) => {

@@ -67,6 +67,8 @@ export function retryOf(why = ""): Retry | null {
 /** An operator whose bolt stays down turns to another member. */
 function otherBolt(step: Step, run: ScenarioRun): FailedOrder["change"] {
   if (!("on" in step) || typeof step.on !== "string" || run.find(step.on)?.isLeftDown !== true) return {};
+  const last = run.model.history.events.findLast((one) => "fault" in one && "bolt" in one && one.bolt === step.on);
+  if (last !== undefined && "until" in last && last.until !== undefined) return {};
   const member = run.world.processes.find((server) => server.outline()?.phase === "member");
   return member === undefined ? {} : { on: member.name };
 }

@@ -3,7 +3,7 @@
  * of a step; an operator who repeats orders also has to know which request failed, and which never got an answer.
  */
 import type { RowId } from "../../src/core/kernel/id.ts";
-import type { Scenario } from "../scenario/grammar.ts";
+import type { Scenario, ScenarioEvent } from "../scenario/grammar.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
 
 export interface StepRequest {
@@ -19,11 +19,13 @@ export interface StepRequest {
   answer: { readonly word: string; readonly atUs: number; readonly unconfirmedRow: RowId | null } | null;
 }
 
-/** No id of a file has a space, so the new ones differ from all. */
+/** The id under which the answers of a step are kept. No id of a file has a space, so the new ones differ from all. */
+export function idOf(event: ScenarioEvent, place: number): string {
+  return ("do" in event ? event.id : undefined) ?? `step ${place}`;
+}
+
 export function withIds(scenario: Scenario): Scenario {
-  const steps = scenario.steps.map((event, at) =>
-    "do" in event && event.id === undefined ? { ...event, id: `step ${at}` } : event,
-  );
+  const steps = scenario.steps.map((event, place) => ("do" in event ? { ...event, id: idOf(event, place) } : event));
   return { ...scenario, steps };
 }
 

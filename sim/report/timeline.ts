@@ -108,7 +108,7 @@ export function timelineOf(scenario: Scenario, verdict: Verdict): RunTimeline {
   const untilUs = isWhole ? verdict.simulatedMs * 1_000 : (shown.at(-1)?.timeUs ?? 0);
   const isInside = ({ atUs }: { readonly atUs: number }): boolean => atUs >= fromUs && atUs <= untilUs;
   // The steps of an exercise are not among those of the scenario.
-  const events = [...new Set([...scenario.steps, ...verdict.run.model.history.events])];
+  const events = [...new Set([...verdict.run.scenario.steps, ...verdict.run.model.history.events])];
   return {
     bolts,
     fromUs,

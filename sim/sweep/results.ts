@@ -183,7 +183,8 @@ function differenceOf(
 ): Statistic["difference"] {
   const differences = runs.flatMap((run) => {
     const other = bySeed.get(run.seed);
-    const [value, first] = [read(run), other && read(other)];
+    const value = read(run);
+    const first = other && read(other);
     return typeof value === "number" && typeof first === "number" ? Number((value - first).toFixed(4)) : [];
   });
   const found = overRuns(differences, (one) => one);

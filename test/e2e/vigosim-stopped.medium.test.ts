@@ -3,6 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { PassThrough } from "node:stream";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
 import { programs } from "../support/run-program.ts";
@@ -33,13 +34,13 @@ async function started(command: string, { before = vigosim, env = {} } = {}) {
   });
   const report = () => readFileSync(join(cwd, "junit.xml"), "utf8");
   await expect.poll(report).toContain("again: vigosim run");
-  return { child, group, report, exited: once(child, "exit") };
+  return { child, out: child.stdout.pipe(new PassThrough()), group, report, exited: once(child, "exit") };
 }
 
-async function expectWhole({ child, report }: Awaited<ReturnType<typeof started>>): Promise<void> {
+async function expectWhole({ out, report }: Awaited<ReturnType<typeof started>>): Promise<void> {
   // Nobody reads the output until the report is final.
   await expect.poll(report).toContain("The job was stopped by SIGTERM.");
-  const { runs } = JSON.parse(await text(child.stdout));
+  const { runs } = JSON.parse(await text(out));
   expect(runs.length).toBeGreaterThan(0);
   expect(report().match(/<testcase /gu)).toHaveLength(runs.length + 1);
 }

@@ -60,7 +60,7 @@ test("SM-6 a violation: exit 1, the reason, a JUnit report; what proves nothing 
   // Jenkins reads only the first failure of a case, and GitLab only its text.
   const [failure = "", ...more] = xml.match(/(?<=<failure [^>]*>)[^<]*/gu) ?? [];
   expect(more).toEqual([]);
-  expect(failure.match(/does not hold at the end/gu)).toHaveLength(2);
+  for (const text of texts) expect(failure).toContain(text);
   expect(failure).toContain(`again: vigosim run ${file} --seed 1`);
 });
 

@@ -10,6 +10,7 @@
  *    scenario loses it. An expectation that is unmet whatever is taken away has no trigger. Then the run has to find the
  *    same state in its place, and the steps stay that name what it is about.
  */
+import { parseDuration } from "../../../src/adapters/yaml/units.ts";
 import { required } from "../../../src/core/kernel/assert.ts";
 import { endOf, endOfFault, healedAt } from "../../scenario/bounds.ts";
 import { stateOf } from "../../scenario/expectations.ts";
@@ -205,12 +206,16 @@ class Shrinker<Result> {
     return this.#keep(this.#lasting(content));
   }
 
-  /** Loads a scenario. If it would end before the moment of the violation, it gets more time to settle. */
+  /** Loads a scenario. If it would end before the moment of the violation or of an expectation, it gets more time. */
   #lasting(content: Content): Script | null {
-    const script = this.#how.isStopped() ? null : loadScript(content);
-    if (script === null) return null;
-    const lackUs = Math.min(this.#target.atUs, endOf(this.#whole.script.scenario)) - endOf(script.scenario);
-    return lackUs > 0 ? loadScript({ ...content, settle: timeText(script.scenario.settle + lackUs) }) : script;
+    const bare = this.#how.isStopped() ? null : loadScript({ ...content, expect: [] });
+    if (bare === null) return null;
+    const expectedUs = (content.expect ?? []).map(
+      (one) => parseDuration(("at" in one ? one.at : "from" in one ? one.from : "") ?? "") ?? 0,
+    );
+    const endUs = Math.max(Math.min(this.#target.atUs, endOf(this.#whole.script.scenario)), ...expectedUs);
+    const lackUs = endUs - endOf(bare.scenario);
+    return loadScript(lackUs > 0 ? { ...content, settle: timeText(bare.scenario.settle + lackUs) } : content);
   }
 
   #keep(script: Script | null): boolean {

@@ -40,9 +40,9 @@ test.each([
   expect(problem).toMatchObject({ line: 2, column: line.indexOf("^") + 1 });
 });
 
-test("an expectation after the end gets a warning", () => {
+test("an expectation after the end is a mistake", () => {
   const text = "name: late\nbolts: {count: 1}\nsteps: []\nexpect: [{at: 1h, expect: {that: nothing pending}}]";
-  expect(loadScenario(text, "late.yaml")).toMatchObject({ ok: true, warnings: [{ line: 4, column: 15 }] });
+  expect(loadScenario(text, "late.yaml")).toMatchObject({ problems: [{ line: 4, column: 15 }] });
 });
 
 test("a replay gets a warning unless its bolt was captured before", () => {

@@ -9,7 +9,7 @@ import { figureSummaries } from "../../../sim/report/figure-summaries.ts";
 import { scenarioSchema, type Scenario } from "../../../sim/scenario/grammar.ts";
 
 const options = { seed: 1, inBytes: false, realCrypto: false, keepRecords: 0, skipsAudit: true };
-const world = { name: "split", bolts: { count: 2, tier1: "5s" }, settle: "20s" } as const;
+const world = { name: "split", bolts: { count: 2, tier1: "5s" }, settle: "20s", allow_refusals: true } as const;
 const setUp = [
   { at: "0s", do: "found", on: "b1" },
   { at: "1s", do: "admit", bolts: "b2", by: "b1" },

@@ -61,8 +61,7 @@ test.each(["", ", standalone: true"])("states of the whole spanner can hold for 
 
 test("a part of the run without a check does not pass", () => {
   const up = "always: {bolt: b1, up: true}";
-  expect(failures(`{${up}, from: 1h}`, `{${up}, from: 1100ms, until: 1200ms}`)).toEqual([
-    expect.stringContaining("no check fell into its time"),
+  expect(failures(`{${up}, from: 1100ms, until: 1200ms}`)).toEqual([
     expect.stringContaining("no check fell into its time"),
   ]);
   expect(loaded(`{${up}, from: 9s, until: 8s}`)).toMatchObject({ problems: [{ path: "expect[0].until" }] });
@@ -88,8 +87,9 @@ test.each([
   ["{envoy: web.b1.example.com, refused: [BUZY]}", "refused", "BUSY"],
   ["{bolt: b2, refused: [TOKEN_SPEND]}", "refused", "TOKEN_SPENT"],
   ["{answer: first, is: [NOT_DAED]}", "is", "NOT_DEAD"],
-])("%s gets a warning", (state, field, suggestion) => {
-  expect(loaded(`{never: ${state}}`)).toMatchObject({ warnings: [{ path: `expect[0].never.${field}`, suggestion }] });
+])("%s is named with what was meant", (state, field, suggestion) => {
+  const kind = field === "applied" ? "warnings" : "problems";
+  expect(loaded(`{never: ${state}}`)).toMatchObject({ [kind]: [{ path: `expect[0].never.${field}`, suggestion }] });
 });
 
 test("sim/scenario/state-words.ts knows every check of the manual", () => {

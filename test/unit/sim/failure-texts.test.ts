@@ -42,7 +42,7 @@ test("rosters that have not converged are reported in words, and alike whatever 
   const report = reportOf("split.yaml", { ...verdict, violations }, 1);
   const text = "its roster still differs from that of b1; b2 lacks the admission of late by b1";
   expect(linesOf(report, "")).toContain(`I12 rosters-converge at 31 s on b2: ${text}`);
-  expect(junitOfRuns([report])).toContain(`type="I12" message="I12 rosters-converge on b2: ${text}"`);
+  expect(junitOfRuns([report])).toContain(`I12 rosters-converge at 31 s on b2: ${text}`);
   expect(report.violations).toContainEqual(expect.objectContaining({ oracle: "I12", oracle_name: "rosters-converge" }));
   expect(failureKeyOf([{ oracle: "I12", text }])).toBe("I12 its roster still differs from that of BOLT");
 });

@@ -35,8 +35,18 @@ test("a status becomes a scenario that is valid and passes, with every bolt and 
   expect(text).toContain("# b1: east (contested)");
   expect(text).toMatch(/# b3: one.*left out/u);
   expect(text).not.toContain("\u001b");
-  expect(play(scenario, { seed: 1, inBytes: false, realCrypto: false, keepRecords: 0 }).violations).toEqual([]);
+  // Patterns that are contested cannot be admitted.
+  expect(violationsOf(live)).toContainEqual(expect.stringContaining("PATTERN_OVERLAP"));
+  const bolts = live.bolts.map((one) => (one.name === "west" ? { ...one, patterns: ["*.west.example.com"] } : one));
+  expect(violationsOf({ ...live, bolts })).toEqual([]);
 });
+
+function violationsOf(status: LiveStatus): string[] {
+  const loaded = loadScenario(importedScenario(status), "imported.yaml");
+  if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
+  const options = { seed: 1, inBytes: false, realCrypto: false, keepRecords: 0 };
+  return play(loaded.scenario, options).violations.map(({ text }) => text);
+}
 
 test("with a list of envoys, machines have their real hostnames at their bolts", () => {
   const envoys = [

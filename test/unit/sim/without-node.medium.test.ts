@@ -36,7 +36,7 @@ const signedTemplate = [
   "  - {at: 0s, do: found, on: b1}",
   "  - {at: 1s, do: admit, bolts: b2, by: b1}",
   "  - {at: 4s, do: publish, on: b1, says: first}",
-  "  - {at: 5s, do: set-authors, on: b1, keys: [anna], need: 1}",
+  "  - {at: 5s, do: set-authors, on: b1, keys: [anna, bob], need: 1}",
   '  - {at: 7s, do: publish-crates, on: b1, says: db, lines: [{match: "*", crates: [db], port: 83}], dry_run: first}',
   "  - {at: 9s, do: enroll, on: b1, hostname: db.b1.example.com}",
   "expect:",
