@@ -2,6 +2,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
+import type { RunReport } from "../../sim/report/verdict-text.ts";
+import type { SweepResults } from "../../sim/sweep/results.ts";
 import { runProgram } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 
@@ -59,15 +61,18 @@ test("an experiment has the settings, steps and machines of the fleet that it ex
   const { code, out, err } = await written().vigosim("run", "drain.yaml", "-o", "json");
   expect(code, out).toBe(0);
   expect(err).toMatch(/server\.yaml:1:1: The simulator does not model log\.level\./u);
-  const { drain, machines_moved } = JSON.parse(out).runs[0].figures;
-  expect([Math.floor(drain.worst_ms / 15_000), machines_moved]).toEqual([2, 4]);
+  const { figures } = (JSON.parse(out) as { runs: RunReport[] }).runs[0] ?? {};
+  expect([Math.floor((figures?.drain?.worst_ms ?? 0) / 15_000), figures?.machines_moved]).toEqual([2, 4]);
 });
 
 test("a step waits for its state, and fails the run if that never comes", async () => {
   const never = files["death.yaml"].replace("power-cut, bolt: b1", "agent-restart, envoys: '*'").split("expect:")[0];
   const { vigosim } = written({ "never.yaml": never ?? "" });
   expect(await vigosim("run", "death.yaml")).toMatchObject({ code: 0 });
-  expect(await vigosim("run", "never.yaml")).toMatchObject({ code: 1, out: expect.stringContaining('"never began"') });
+  expect(await vigosim("run", "never.yaml")).toMatchObject({
+    code: 1,
+    out: expect.stringContaining('"never began"') as string,
+  });
 });
 
 test("a shrunk experiment stands alone", async () => {
@@ -79,7 +84,10 @@ test("a shrunk experiment stands alone", async () => {
     "alone.yaml": readFileSync(join(folder, "wrong.shrunk.yaml"), "utf8"),
     "fleet/fleet.yaml": "",
   });
-  expect(await alone.vigosim("run", "alone.yaml")).toMatchObject({ code: 1, out: expect.stringContaining("draining") });
+  expect(await alone.vigosim("run", "alone.yaml")).toMatchObject({
+    code: 1,
+    out: expect.stringContaining("draining") as string,
+  });
 });
 
 test.each([
@@ -97,7 +105,10 @@ test.each([
   ],
 ])("a mistake is named with its place: %s", async (text, message) => {
   const { vigosim } = written({ "wrong.yaml": `name: wrong\n${text}\n` });
-  expect(await vigosim("validate", "wrong.yaml")).toMatchObject({ code: 2, err: expect.stringMatching(message) });
+  expect(await vigosim("validate", "wrong.yaml")).toMatchObject({
+    code: 2,
+    err: expect.stringMatching(message) as string,
+  });
 });
 
 test("bolts answer as vigocli would, and an earlier question changes no later answer", async () => {
@@ -118,9 +129,9 @@ test("bolts answer as vigocli would, and an earlier question changes no later an
   expect(out).toMatch(/^== 50s at b2: drain-status b1\n[^=]*not arrived: +m4\.fra\.example\.com\n/mu);
   expect(out).toMatch(/^m4\.fra\.example\.com +b2 .* offline .*moving/mu);
   expect(out).toMatch(/No rollout among[^]*^drain of b1 +ok +draining/mu);
-  const [alone, both] = await Promise.all(
-    ["80s", "50s,80s"].map(async (until) => JSON.parse((await ask(until, "-o", "json")).out).answers),
-  );
+  const answersAt = async (until: string) =>
+    (JSON.parse((await ask(until, "-o", "json")).out) as { answers: unknown[] }).answers;
+  const [alone, both] = await Promise.all([answersAt("80s"), answersAt("50s,80s")]);
   expect(alone[0]).toMatchObject({ at_ms: 80_000, bolt: "b1", answer: { state: "drained" } });
   expect(both.slice(8)).toEqual(alone);
   expect(await vigosim("run", "drain.yaml", "--until", "9s", "--show", "b1", "--ask", "reboot")).toMatchObject({
@@ -146,10 +157,10 @@ test("a sweep of two files shows their difference on the same seeds", async () =
   const { code, out } = await vigosim(...args);
   expect(code, out).toBe(0);
   expect(out).toMatch(/late\.yaml +2 .* \+[23]\d\.\d s \(\+.* to \+.*\)$/mu);
-  const { points } = JSON.parse(readFileSync(join(folder, "out", "sweep.json"), "utf8"));
-  expect(points[1].figures.drain_time).toMatchObject({
+  const { points } = JSON.parse(readFileSync(join(folder, "out", "sweep.json"), "utf8")) as SweepResults;
+  expect(points[1]?.figures.drain_time).toMatchObject({
     difference: { seeds: 2 },
-    replay: expect.stringContaining("late.yaml"),
+    replay: expect.stringContaining("late.yaml") as string,
   });
   expect(readFileSync(join(folder, "out", "sweep.html"), "utf8")).toContain(">difference<");
 });

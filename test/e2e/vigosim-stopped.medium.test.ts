@@ -40,7 +40,7 @@ async function started(command: string, { before = vigosim, env = {} } = {}) {
 async function expectWhole({ out, report }: Awaited<ReturnType<typeof started>>): Promise<void> {
   // Nobody reads the output until the report is final.
   await expect.poll(report).toContain("The job was stopped by SIGTERM.");
-  const { runs } = JSON.parse(await text(out));
+  const { runs } = JSON.parse(await text(out)) as { runs: unknown[] };
   expect(runs.length).toBeGreaterThan(0);
   expect(report().match(/<testcase /gu)).toHaveLength(runs.length + 1);
 }
