@@ -53,7 +53,7 @@ test("the report is the same, whoever played what it tells", () => {
     return readFileSync(report, "utf8");
   });
   expect(pages[1]).toBe(pages[0]);
-  expect(pages[0]?.match(/<section>/gu)).toHaveLength(4);
+  expect(pages[0]?.match(/<section /gu)).toHaveLength(4);
 });
 
 test("Ctrl-C ends all of it at once, and what was told stands", async () => {
