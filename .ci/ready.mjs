@@ -12,6 +12,7 @@
  *   node .ci/ready.mjs --modules    packages only
  *   node .ci/ready.mjs --types      packages, then the types of all sources, pages and tests
  */
+import "../src/programs/bin/require-node.mjs";
 import { createRequire } from "node:module";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -27,8 +28,6 @@ const spawnSync = (...given) => load("node:child_process").spawnSync(...given);
 /** The top of the checkout. */
 export const root = dirname(dirname(realpathSync(fileURLToPath(import.meta.url))));
 
-/** As in `engines` of package.json. */
-const oldestNode = { major: 20, minor: 19 };
 const sourceFolders = ["src", "sim", "transports"];
 /** What can be started, with the parts of src/packaging/bundle that it needs. */
 const targets = {
@@ -63,15 +62,6 @@ export async function ready(names = Object.keys(targets)) {
   try {
     const unknown = names.find((name) => !Object.hasOwn(targets, name));
     if (unknown !== undefined) throw new NotReady(`${unknown} is none of ${Object.keys(targets).join(", ")}.`);
-    const [major, minor] = process.versions.node.split(".").map(Number);
-    if (major < oldestNode.major || (major === oldestNode.major && minor < oldestNode.minor)) {
-      const wanted = `${oldestNode.major}.${oldestNode.minor}`;
-      throw new NotReady(`Node ${wanted} or newer is needed; this is ${process.versions.node}.`);
-    }
-    // Node 21, and 22 before 22.3, lack what all programs begin with.
-    if (!("getBuiltinModule" in process)) {
-      throw new NotReady(`The programs do not run on Node ${process.versions.node}; install Node 24.`);
-    }
     if (isModulesReady() && isBuilt(parts, commitSignature())) return;
     await locked(async () => {
       if (!isModulesReady()) await install();

@@ -13,7 +13,7 @@ jobs:
     timeout-minutes: 90
     # The tests use Debian's packages, and boot systemd in namespaces of their own.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v7
@@ -29,7 +29,7 @@ jobs:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - uses: actions/setup-node@v7
-        with: { node-version: 24, cache: npm }
+        with: { node-version: 26, cache: npm }
       - run: npm ci
       - run: npx vigosim fuzz --about convergence --minutes 2 --out failures
       - uses: actions/upload-artifact@v7

@@ -13,7 +13,7 @@ jobs:
       - uses: actions/checkout@v7
         with: { fetch-depth: 0, persist-credentials: false }
       - uses: actions/setup-node@v7
-        with: { node-version: 24, cache: npm }
+        with: { node-version: 26, cache: npm }
       - run: npm ci
       - run: npm run fuzz -- --minutes 60 --out failures --junit fuzz.xml
       - uses: actions/upload-artifact@v7
@@ -30,7 +30,7 @@ jobs:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - uses: actions/setup-node@v7
-        with: { node-version: 24, cache: npm }
+        with: { node-version: 26, cache: npm }
       - run: npm ci
       - run: npx vigosim fuzz --about pile-ups --minutes 20 --out failures
       - uses: actions/upload-artifact@v7

@@ -10,7 +10,7 @@ jobs:
     timeout-minutes: 300
     # The tests use Debian's packages, and boot systemd in namespaces of their own.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v7

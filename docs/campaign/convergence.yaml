@@ -11,7 +11,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - run: npm ci
       - run: npx vigosim fuzz --about convergence --minutes 2 --out failures
       - uses: actions/upload-artifact@v7

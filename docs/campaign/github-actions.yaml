@@ -18,7 +18,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - run: npm ci
       - run: npx vigosim campaign --seeds "$SEEDS" --shard "$SHARD/4" --minutes 105
       - uses: actions/upload-artifact@v7
@@ -32,7 +32,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - run: npm ci
       - uses: actions/download-artifact@v8
         with: { path: shards }

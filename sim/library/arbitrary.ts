@@ -17,15 +17,18 @@ interface Descent {
   readonly answers: readonly boolean[];
 }
 
-const classes = z.looseObject({ Arbitrary: anyFunction, Stream: anyFunction, Value: anyFunction });
+const classes = z.looseObject({ Arbitrary: anyFunction, Value: anyFunction });
 const seedMax = 0x7fffffff;
 
 export function scenarioArbitrary(
-  fc: Pick<typeof FastCheck, "Arbitrary" | "Stream" | "Value">,
+  fc: Pick<typeof FastCheck, "Arbitrary" | "Value">,
   options: unknown = {},
 ): FastCheck.Arbitrary<Scenario> {
   if (!classes.safeParse(fc).success)
-    throw wrongCall("The first argument is not fast-check.", 'import fc from "fast-check", and call scenarios(fc)');
+    throw wrongCall(
+      "The first argument is not fast-check.",
+      'import * as fc from "fast-check", and call scenarios(fc)',
+    );
   const { about } = argument("options", z.strictObject({ about: topicSchema }), options);
 
   /** fast-check goes on from the first that fails, so each stands for the answer that all before it have passed. */
@@ -51,9 +54,9 @@ export function scenarioArbitrary(
       return false;
     }
 
-    shrink(_value: Scenario, context: unknown): FastCheck.Stream<FastCheck.Value<Scenario>> {
+    shrink(_value: Scenario, context: unknown): IteratorObject<FastCheck.Value<Scenario>> {
       // fast-check hands back what came with the value.
-      return context === undefined ? fc.Stream.nil() : new fc.Stream(smallerThan(context as Descent));
+      return context === undefined ? [].values() : smallerThan(context as Descent);
     }
   }
   return new Scenarios();

@@ -42,7 +42,7 @@ export function shrink(scenario: Scenario, options?: Options): ShrinkResult {
 
 /** The random scenarios of `fuzz` as an arbitrary that shrinks. `fc` is one's own fast-check, of version 3 or later. */
 export function scenarios(
-  fc: Pick<typeof FastCheck, "Arbitrary" | "Stream" | "Value">,
+  fc: Pick<typeof FastCheck, "Arbitrary" | "Value">,
   options?: { readonly about?: Topic },
 ): FastCheck.Arbitrary<Scenario> {
   return scenarioArbitrary(fc, options);

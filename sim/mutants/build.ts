@@ -45,7 +45,7 @@ async function bundle(root: string, entry: string, textOf: (path: string) => str
     entryPoints: [entry],
     bundle: true,
     platform: "node",
-    target: "node20",
+    target: "node26",
     banner: { js: '"use strict";' },
     write: false,
     logLevel: "silent",

@@ -139,7 +139,7 @@ function build(root: string, sources: Uint8Array, script: string): void {
       outfile: "script.cjs",
       bundle: true,
       platform: "node",
-      target: "node20",
+      target: "node26",
       external: [hostKeys],
       banner: { js: '"use strict";' },
       tsconfigRaw: {},

@@ -39,8 +39,8 @@ export function basePackages({ cache }: Build, processor: Processor): string[] {
     const apt = (...words: string[]): string =>
       runTool(["apt-get", "-qq", ...settings.flatMap((one) => ["-o", one]), ...words], into, withoutInternet);
     apt("update");
-    apt("download", "base-files", "busybox", "libc6", "libgcc-s1", "libstdc++6");
-    // The package gcc-N-base has the licenses of libgcc and libstdc++.
+    apt("download", "base-files", "busybox", "libatomic1", "libc6", "libgcc-s1", "libstdc++6");
+    // The package gcc-N-base has the licenses of libatomic, libgcc and libstdc++.
     const gcc = readdirSync(into).find((name) => name.startsWith("libgcc")) ?? "";
     apt("download", `${runTool(["dpkg-deb", "--field", gcc, "Source"], into).split(/\s/u)[0] ?? ""}-base`);
     rmSync(state, { recursive: true });

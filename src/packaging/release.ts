@@ -61,7 +61,6 @@ async function makeFiles(build: Build & ReleaseOptions, key: SigningKey | null):
   if (key !== null) trySigning(build, key);
   // Downloads come first, so that a machine without internet fails at once.
   onStep(`downloads that are not in ${build.cache}`);
-  pinned(build.cache, "postject");
   for (const processor of processors) pinned(build.cache, `node-linux-${processor}`);
   const hasImage = build.parts.includes("image");
   makeSbom(build, hasImage ? processors.flatMap((processor) => basePackages(build, processor)) : []);

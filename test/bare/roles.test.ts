@@ -7,7 +7,7 @@ import { debianPackages, Site, type Suite } from "./site.ts";
 
 const slowly = { interval: 2_000 };
 const crates = ["security", "postgresql", "node_exporter", "os_hardening"];
-const programs = [".build/run", "package.json", "node_modules/@photostructure/sqlite", "node_modules/node-gyp-build"];
+const programs = [".build/run", "package.json"];
 const packages = [
   ["openssh-server", "sudo", "fail2ban", "python3-systemd", "nftables", "unattended-upgrades"],
   ["postgresql", "locales", "ca-certificates", "prometheus-node-exporter", "libpam-passwdqc"],

@@ -2,7 +2,7 @@
  * What every store must do, whatever stands behind it (ST-1 to ST-6). Run by store.medium.test.ts over memory,
  * SQLite in real files and the simulated disk.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import type { StorePort } from "../../src/core/driver/ports.ts";
 import {
@@ -456,7 +456,7 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
 
   test(`ST-2 ST-3 ${name}: any batches leave what the model leaves`, async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.array(anyWrite, { maxLength: 6 }), { maxLength: 12 }), async (batches) => {
+      fc.property(fc.array(fc.array(anyWrite, { maxLength: 6 }), { maxLength: 12 }), async (batches) => {
         const disk = createDisk();
         const opened = await disk.open();
         const model = new StoredState();

@@ -60,13 +60,13 @@ function run(folder: string, command: string, said: readonly string[] = []): Pro
 }
 
 const title = `it's <never> "1,000" or more (as $planted)`;
-const planted = `import fc from "fast-check";
+const planted = `import * as fc from "fast-check";
 import { test } from "vitest";
-test("a sum has no order", () => {
-  fc.assert(fc.property(fc.nat(), fc.nat(), (a, b) => a + b === b + a));
+test("a sum has no order", async () => {
+  await fc.assert(fc.property(fc.nat(), fc.nat(), (a, b) => a + b === b + a));
 });
-test(${JSON.stringify(title)}, () => {
-  fc.assert(fc.property(fc.nat(), fc.string(), (number) => number < 1_000));
+test(${JSON.stringify(title)}, async () => {
+  await fc.assert(fc.property(fc.nat(), fc.string(), (number) => number < 1_000));
 });
 `;
 

@@ -1,13 +1,16 @@
-/** The programs on a Node that lacks `process.getBuiltinModule`, as 21 and the first releases of 22 do. */
+/** The programs and the build, on the last Node that `engines` in package.json does not allow. */
 import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 
-test.each(["src/programs/bin/vigosrv.mjs", "src/programs/bin/vigocli.mjs", ".build/run/src/programs/agent/main.js"])(
+const major = Number(/"node": ">=(\d+)/u.exec(readFileSync("package.json", "utf8"))?.[1]);
+
+test.each(["src/programs/bin/vigosrv.mjs", ".ci/ready.mjs", ".build/run/src/programs/agent/main.js"])(
   "%s says which Node it needs",
   (program) => {
-    const older = "data:text/javascript,delete process.getBuiltinModule";
+    const older = `data:text/javascript,Object.defineProperty(process.versions, "node", { value: "${major - 1}.9.0" })`;
     const ended = spawnSync(process.execPath, ["--import", older, program, "--version"], { encoding: "utf8" });
-    expect(ended.stderr).toMatch(/^.*NODE_UNSUPPORTED: .* does not run on Node [\d.]+; install .*\n$/u);
+    expect(ended.stderr).toMatch(new RegExp(`^.*NODE_UNSUPPORTED: .* on Node [\\d.]+; install Node ${major}\\b.*\n$`));
     expect(ended.status).toBe(1);
   },
 );

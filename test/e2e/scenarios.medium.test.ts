@@ -1,10 +1,10 @@
 /** Every scenario that ships, but the largest and the smoke tests. */
 import { expect, test } from "vitest";
-import { runsOf, simulationNode, vigosim } from "../support/run-vigosim.ts";
+import { runsOf, vigosim } from "../support/run-vigosim.ts";
 import { expectPassed, usualScenarios } from "../support/shipped-scenarios.ts";
 import { longTest } from "../support/timeouts.ts";
 
-/** These are also played on the machine's own Node. All would take minutes more, and find what differs between engines no sooner. */
+/** These are played twice. All would take minutes more, and find what differs between processes no sooner. */
 const everyEighth = usualScenarios.filter((_, at) => at % 8 === 0);
 
 test(
@@ -13,15 +13,10 @@ test(
   { timeout: 3 * longTest.timeout },
   async () => {
     const [one, two] = await Promise.all([
-      vigosim(
-        ["run", ...usualScenarios, "--jobs", "2", "-o", "json"],
-        ["--random-seed=1", "--hash-seed=1"],
-        {
-          TZ: "UTC",
-          LC_ALL: "C",
-        },
-        simulationNode,
-      ),
+      vigosim(["run", ...usualScenarios, "--jobs", "2", "-o", "json"], ["--random-seed=1", "--hash-seed=1"], {
+        TZ: "UTC",
+        LC_ALL: "C",
+      }),
       vigosim(["run", ...everyEighth, "-o", "json"], ["--random-seed=987654", "--hash-seed=4711"], {
         TZ: "Asia/Kathmandu",
         LC_ALL: "tr_TR.UTF-8",

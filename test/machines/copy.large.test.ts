@@ -14,7 +14,7 @@ import {
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { loadBinding } from "../../src/adapters/sqlite/binding.ts";
+import { DatabaseSync } from "node:sqlite";
 import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
 import { identityPath, openIdentity } from "../../src/adapters/crypto/identity.ts";
@@ -236,7 +236,7 @@ test.skipIf(!canMount)(
     // A copy is read: the packaged binding keeps its lock after close() until its statements are collected.
     const snapshot = tempFolder();
     cpSync(join(primary.dataDir, "db"), snapshot, { recursive: true });
-    const database = (await loadBinding())(join(snapshot, "vigo.db"));
+    const database = new DatabaseSync(join(snapshot, "vigo.db"));
     const isBounded = database.prepare("SELECT sum(length(payload)) <= 65536 AS holds FROM replication_log").all();
     database.close();
     expect(isBounded).toMatchObject([{ holds: 1 }]);

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { loadBinding } from "../../src/adapters/sqlite/binding.ts";
+import { DatabaseSync } from "node:sqlite";
 import type { EntryJson } from "../../src/programs/admin-api/verbs/journal.ts";
 import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
@@ -92,7 +92,7 @@ test("JO-3 JO-4 JO-9 every order leaves a trace, and a deleted entry is found", 
     "SIGHUP reload CONFIG_INVALID",
   ]);
   await west.end();
-  const database = (await loadBinding())(join(west.folder, "data", "db", "vigo.db"));
+  const database = new DatabaseSync(join(west.folder, "data", "db", "vigo.db"));
   database.exec("DELETE FROM journal WHERE text LIKE '%alice%'");
   database.close();
   await fleet.start("west");

@@ -1,5 +1,5 @@
 /** Questions about envoys at one vector: every bolt answers the same bytes, from what it holds and by asking all. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { allEnvoys, envoySorts } from "../../src/core/protocol/envoys.ts";
 import { fanOut, listOf, local, threeBolts, type ListOrder } from "../support/sim-fleet.ts";
@@ -30,7 +30,7 @@ const questions: fc.Arbitrary<Partial<ListOrder>> = fc.record({
   }),
 });
 
-test("QU-2 QU-5 any question at one vector has one answer, byte for byte, and so has the page after it", () => {
+test("QU-2 QU-5 any question at one vector has one answer, byte for byte, and so has the page after it", async () => {
   const verdict = playLines(fleet);
   expect(verdict.violations).toEqual([]);
   const { vector, envoys } = listOf(verdict, "b1", { readPreference: local, filter: allEnvoys });
@@ -45,7 +45,7 @@ test("QU-2 QU-5 any question at one vector has one answer, byte for byte, and so
     expect(others).toEqual([]);
     return { told, next: lists[0]?.next ?? null };
   };
-  fc.assert(
+  await fc.assert(
     fc.property(questions, (question) => {
       const { told, next } = answers(question);
       if (next !== null) expect(answers({ ...question, cursor: next }).told).not.toBe(told);

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { sortResources } from "../../src/core/policy/order.ts";
 import { resourceId, type Resource } from "../../src/core/policy/resource.ts";
@@ -38,7 +38,7 @@ const meeting = fc.uniqueArray(resource, { selector: resourceId, minLength: 5, m
 
 test("RS-1 a second run finds ok what the first made, and a third what the second made", async () => {
   await fc.assert(
-    fc.asyncProperty(catalog, async (resources) => {
+    fc.property(catalog, async (resources) => {
       await inRoot(async (root) => {
         const first = await resultsById(root, resources);
         if (haveOnePlace(root, resources)) return;
@@ -59,7 +59,7 @@ test("RS-1 a second run finds ok what the first made, and a third what the secon
 
 test("RS-4 DY-1 a dry run leaves the tree as it is, and foresees what the run then does", async () => {
   await fc.assert(
-    fc.asyncProperty(catalog, meeting, async (before, resources) => {
+    fc.property(catalog, meeting, async (before, resources) => {
       await inRoot(async (root) => {
         await applyIn(root, before);
         const tree = treeOf(root);

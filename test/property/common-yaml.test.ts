@@ -1,5 +1,5 @@
 /** The fast reader of YAML is held against the library, on files as people write them and on damaged ones. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isDeepStrictEqual } from "node:util";
 import { expect, test } from "vitest";
 import { stringify } from "yaml";
@@ -76,10 +76,10 @@ const anyLimits = fc.oneof(
 const isText = (path: Path): boolean => path.includes("variables") || path.includes("v");
 const mayBeEmpty = (path: Path): boolean => path.at(-1) === "empty" || path.at(-1) === "a";
 
-test("RD-3 what the fast reader reads, the library reads as the same value", () => {
+test("RD-3 what the fast reader reads, the library reads as the same value", async () => {
   const numRuns = Number(process.env["VIGO_YAML_TEXTS"] ?? sampled(5_000));
   let read = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(anyText, anyLimits, (text, limits) => {
       const fast = readCommonYaml(text, { ...limits, lexemes: limits.nodes * 8, isText, mayBeEmpty });
       if (fast === undefined) return;

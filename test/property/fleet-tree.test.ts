@@ -1,5 +1,5 @@
 /** The tree of a fleet against a plain map, and copies that follow it from any version. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { FleetHistory } from "../../src/core/fleet-model/fleet-history.ts";
 import { decodePatches, encodePatches, applyPatch, diffRows } from "../../src/core/fleet-model/fleet-patch.ts";
@@ -57,8 +57,8 @@ function apply(held: Map<number, FleetRow>, changes: ReadonlyMap<number, RowChan
   }
 }
 
-test("FT-2 a tree holds what a plain map holds, in order, and its root follows from its rows alone", () => {
-  fc.assert(
+test("FT-2 a tree holds what a plain map holds, in order, and its root follows from its rows alone", async () => {
+  await fc.assert(
     fc.property(fill, fc.array(batch, { maxLength: 8 }), (numbers, batches) => {
       const held = new Map(numbers.map((number) => [number, rowOf(number, 0)] as const));
       let tree = FleetTree.of(held.values());
@@ -80,8 +80,8 @@ test("FT-2 a tree holds what a plain map holds, in order, and its root follows f
   );
 });
 
-test("FT-2 rows behind a key and before it are those of a plain list", () => {
-  fc.assert(
+test("FT-2 rows behind a key and before it are those of a plain list", async () => {
+  await fc.assert(
     fc.property(fill, fc.nat(600), (numbers, at) => {
       const rows = [...new Map(numbers.map((number) => [number, rowOf(number, 0)] as const)).values()];
       const tree = FleetTree.of(rows);
@@ -106,8 +106,8 @@ test("what a change does not touch is shared with the tree before it", () => {
   expect(changed.with([{ before: rowOf(100, 1), after: row }]).root()).toBe(tree.root());
 });
 
-test("FT-5 from any version that is remembered, what changed leads to the very tree of any later one", () => {
-  fc.assert(
+test("FT-5 from any version that is remembered, what changed leads to the very tree of any later one", async () => {
+  await fc.assert(
     fc.property(fill, fc.array(batch, { minLength: 1, maxLength: 8 }), fc.nat(), fc.nat(), (numbers, batches, a, b) => {
       const held = new Map(numbers.map((number) => [number, rowOf(number, 0)] as const));
       const history = FleetHistory.begin({ incarnation: 7, version: 0 }, FleetTree.of(held.values()));
@@ -162,12 +162,12 @@ test("FT-2 chunks from elsewhere make a tree only when they lie as they must", (
   expect(FleetTree.ofChunks([new Chunk([])])).toBeNull();
 });
 
-test("CV-5 rows have one encoding; any other bytes are refused and nothing throws", () => {
+test("CV-5 rows have one encoding; any other bytes are refused and nothing throws", async () => {
   const rows = Array.from({ length: 60 }, (_, number) => rowOf(number, number));
   const bytes = encodeRows(rows);
   expect(decodeRows(bytes, 60)).toEqual(rows);
   expect(decodeRows(bytes, 59)).toBeInstanceOf(Malformed);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(bytes.length - 1), fc.integer({ min: 1, max: 255 }), (at, flip) => {
       const other = bytes.slice();
       other[at] = (other[at] ?? 0) ^ flip;
@@ -175,7 +175,7 @@ test("CV-5 rows have one encoding; any other bytes are refused and nothing throw
       if (!(read instanceof Malformed)) expect(encodeRows(read)).toEqual(other);
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 300 }), (given) => {
       const read = decodeRows(given, 10);
       if (!(read instanceof Malformed)) expect(encodeRows(read)).toEqual(given);
@@ -201,8 +201,8 @@ test("CV-5 two rows that differ in anything have other digests", () => {
   expect(new Set([digest, ...others]).size).toBe(others.length + 1);
 });
 
-test("patches, as bytes, make of the rows of one version those of another", () => {
-  fc.assert(
+test("patches, as bytes, make of the rows of one version those of another", async () => {
+  await fc.assert(
     fc.property(fill, fc.array(fc.tuple(fc.nat(600), envoyRow), { maxLength: 60 }), (numbers, changes) => {
       const held = FleetTree.of(numbers.map((number) => rowOf(number, 0)));
       const news = new Map<number, FleetRow>();
@@ -220,8 +220,8 @@ test("patches, as bytes, make of the rows of one version those of another", () =
   );
 });
 
-test("patches of any bytes are read or refused, and one for a place that is none makes no row", () => {
-  fc.assert(
+test("patches of any bytes are read or refused, and one for a place that is none makes no row", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
       const told = decodePatches(bytes);
       if (told instanceof Malformed) return;

@@ -6,7 +6,7 @@
  *
  * JOIN_SCHEDULES sets how many schedules are tried.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { emptyDisk, type DiskImage } from "../../sim/world/disk.ts";
 import { Bug, invariant, required } from "../../src/core/kernel/assert.ts";
@@ -256,10 +256,10 @@ function at<T>(items: readonly T[], pick: number): T {
   return required(items[pick % items.length], "there is nothing to pick from");
 }
 
-test("AD-2 AD-3 AD-5 AD-7 AD-11 no schedule of the join ceremony admits two keys by one token", () => {
+test("AD-2 AD-3 AD-5 AD-7 AD-11 no schedule of the join ceremony admits two keys by one token", async () => {
   const words = fc.array(fc.nat(0x1fffffff), { minLength: 10, maxLength: 90, size: "max" });
   let joined = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(words, (schedule) => {
       const model = new Model();
       for (const word of schedule) model.step(word);

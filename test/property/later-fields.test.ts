@@ -1,5 +1,5 @@
 /** Resources and policies with fields and kinds that came later, beside programs that do not know them. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { concat, decodeWhole, Malformed, Writer } from "../../src/core/kernel/bytes.ts";
 import { decodeCatalog, decodePolicy, encodeCatalog, encodePolicy, levelOf } from "../../src/core/policy/codec.ts";
@@ -42,9 +42,9 @@ const thing: fc.Arbitrary<Thing> = fc.oneof(
   fc.record({ kind: fc.constant("timer"), every: said }),
 ) as fc.Arbitrary<Thing>;
 
-test("SK-2 SK-3 each version reads what it knows as it was meant, refuses all else, and writes the same bytes", () => {
+test("SK-2 SK-3 each version reads what it knows as it was meant, refuses all else, and writes the same bytes", async () => {
   const newest = version(3);
-  fc.assert(
+  await fc.assert(
     fc.property(thing, fc.constantFrom(1 as const, 2 as const, 3 as const), (value, level) => {
       const bytes = written(newest, value);
       const reader = version(level);
@@ -56,12 +56,12 @@ test("SK-2 SK-3 each version reads what it knows as it was meant, refuses all el
   );
 });
 
-test("SK-2 PO-1 any bytes are a value with these bytes alone, or refused", () => {
+test("SK-2 PO-1 any bytes are a value with these bytes alone, or refused", async () => {
   const newest = version(3);
   // Bytes that mean something more often than chance would have it.
   const any = fc.array(fc.constantFrom(0, 1, 2, 3, 97, 128, 129, 130), { maxLength: 14 });
   let values = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(any, (numbers) => {
       const bytes = Uint8Array.from(numbers);
       const read = decodeWhole(bytes, (from) => newest.read(from));
@@ -109,12 +109,12 @@ test("SK-2 SK-4 packages that may go with another raise the level of a catalog, 
   expect(decodeCatalog(encodeCatalog([plain, later]))).toEqual([plain, later]);
 });
 
-test("SK-6 a policy that uses something new stands in an envelope, and whatever is changed in it is refused", () => {
+test("SK-6 a policy that uses something new stands in an envelope, and whatever is changed in it is refused", async () => {
   const policy = policyOf(plain, checked);
   const bytes = encodePolicy(policy);
   expect(decodePolicy(bytes)).toEqual(policy);
   expect(encodePolicy(policyOf(plain))).not.toContain("newer");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(bytes.length - 1), fc.integer({ min: 1, max: 255 }), (at, change) => {
       const other = bytes.slice();
       other[at] = (other[at] ?? 0) ^ change;

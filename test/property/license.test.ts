@@ -1,5 +1,5 @@
 /** License files over generated terms and mutated bytes. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { isPrintable } from "../../src/core/kernel/text.ts";
 import { parseLicense, termsFault, type LicenseTerms } from "../../src/core/rooms/license/terms.ts";
@@ -26,8 +26,8 @@ const terms: fc.Arbitrary<LicenseTerms> = fc
   })
   .filter(({ issuedMs, expiresMs }) => expiresMs > issuedMs);
 
-test("all terms without fault come back the same", () => {
-  fc.assert(
+test("all terms without fault come back the same", async () => {
+  await fc.assert(
     fc.property(terms, (made) => {
       expect(termsFault(made)).toBeUndefined();
       expect(parseLicense(signedFile(made))).toMatchObject({ ok: true, value: made });
@@ -36,7 +36,7 @@ test("all terms without fault come back the same", () => {
   );
 });
 
-test("LI-2 T56 any bytes give a license or a refusal; nothing that was changed keeps its signature", () => {
+test("LI-2 T56 any bytes give a license or a refusal; nothing that was changed keeps its signature", async () => {
   const file = signedFile();
   const edits = fc.array(fc.tuple(fc.nat(file.length), fc.nat(3), fc.uint8Array({ maxLength: 3 })), { maxLength: 4 });
   const mutated = edits.map((list) =>
@@ -44,7 +44,7 @@ test("LI-2 T56 any bytes give a license or a refusal; nothing that was changed k
       return Uint8Array.of(...bytes.subarray(0, at), ...put, ...bytes.subarray(at + cut));
     }, file),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(mutated, fc.uint8Array({ maxLength: 200 })), (bytes) => {
       const parsed = parseLicense(bytes);
       if (!parsed.ok) return parsed.refusal.code === "LICENSE_CORRUPT";

@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { a, resultsIn } from "../support/apply-catalog.ts";
 import { sampled } from "../support/sampling.ts";
@@ -23,7 +23,7 @@ const line = fc.record(
 
 test("RS-13 a line that was changed is as it should be, and the file ends as it did", async () => {
   await fc.assert(
-    fc.asyncProperty(content, line, async (before, says) => {
+    fc.property(content, line, async (before, says) => {
       const root = mkdtempSync(join(tmpdir(), "vigo-test-"));
       try {
         const path = join(root, "file");

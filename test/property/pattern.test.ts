@@ -1,5 +1,5 @@
 /** Patterns against slow and obvious twins: brute force, regular expressions, the automata of refa, plain scans. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { JS, NFA, isDisjointWith } from "refa";
 import { expect, test } from "vitest";
 import { dotPlace, hasCharacter, hyphenPlace } from "../../src/core/pattern/alphabet.ts";
@@ -23,9 +23,9 @@ import { anyCharacter } from "../support/any-character.ts";
 const lengthMax = 7;
 const names = allHostnames("ab-.", lengthMax);
 
-test("PA-1 what parses is what the grammar of RFC 1123 generates", () => {
+test("PA-1 what parses is what the grammar of RFC 1123 generates", async () => {
   const nearly = fc.string({ unit: fc.constantFrom("a", "Z", "0", "-", ".", "é", " "), maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(nearly, fc.string({ unit: anyCharacter, maxLength: 300 })), (text) => {
       const isValid = text.length <= 253 && /^[\x20-\x7e]*$/.test(text) && hostnameRegex.test(text.toLowerCase());
       const parsed = parseHostname(text);
@@ -37,9 +37,9 @@ test("PA-1 what parses is what the grammar of RFC 1123 generates", () => {
   );
 });
 
-test("any text gives a pattern or a refusal, and its normal form parses to itself", () => {
+test("any text gives a pattern or a refusal, and its normal form parses to itself", async () => {
   const nearly = fc.string({ unit: fc.constantFrom(..."aZ09-.*?[]!~é"), maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(nearly, fc.string({ unit: anyCharacter, maxLength: 300 })), (text) => {
       const parsed = parsePattern(text);
       if (parsed.ok) expect(pattern(parsed.value.text)).toEqual(parsed.value);
@@ -49,9 +49,9 @@ test("any text gives a pattern or a refusal, and its normal form parses to itsel
   );
 });
 
-test("a pattern is refused as dead exactly when no hostname matches it", () => {
+test("a pattern is refused as dead exactly when no hostname matches it", async () => {
   const parts = fc.array(fc.constantFrom("a", "b", "-", ".", "*", "?", "[.-]", "[a-]"), { minLength: 1, maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(parts, (chosen) => {
       const text = chosen.join("");
       const regex = regexOf(text);
@@ -62,14 +62,14 @@ test("a pattern is refused as dead exactly when no hostname matches it", () => {
   );
 });
 
-test("PA-5 matching agrees with a regular expression", () => {
+test("PA-5 matching agrees with a regular expression", async () => {
   let hits = 0;
   let asked = 0;
   const pairs = fc.oneof(
     fc.tuple(smallPattern, fc.constantFrom(...names).map(hostname)),
     fc.tuple(livingPattern, livingHostname),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(pairs, ([one, name]) => {
       const expected = regexOf(one.text).test(name);
       expect(matches(one, name)).toBe(expected);
@@ -82,10 +82,10 @@ test("PA-5 matching agrees with a regular expression", () => {
   expect(hits / asked).toBeLessThan(0.97);
 });
 
-test("PA-6 overlap agrees with brute force over all short names, and the witness is as short as any", () => {
+test("PA-6 overlap agrees with brute force over all short names, and the witness is as short as any", async () => {
   let overlapping = 0;
   let asked = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(smallPattern, smallPattern, (one, other) => {
       const a = regexOf(one.text);
       const b = regexOf(other.text);
@@ -113,7 +113,7 @@ function nfaOf(source: string): NFA {
   return NFA.fromRegex(expression, { maxCharacter });
 }
 
-test("PA-6 overlap agrees with the automata of refa on patterns as people write them", () => {
+test("PA-6 overlap agrees with the automata of refa on patterns as people write them", async () => {
   let overlapping = 0;
   let asked = 0;
   const isShared = (one: Pattern, other: Pattern): boolean => {
@@ -121,7 +121,7 @@ test("PA-6 overlap agrees with the automata of refa on patterns as people write 
     const valid = NFA.fromIntersection(nfaOf(source(one.text)), nameNfa);
     return !isDisjointWith(valid, nfaOf(source(other.text)));
   };
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.oneof(fc.tuple(livingPattern, livingPattern), fc.tuple(smallPattern, livingPattern)),
       ([one, other]) => {
@@ -180,7 +180,7 @@ function shortestByLayers(one: Pattern, other: Pattern): number | undefined {
   return undefined;
 }
 
-test("PA-6 the limits of 63 and 253 agree with a search that forgets nothing", () => {
+test("PA-6 the limits of 63 and 253 agree with a search that forgets nothing", async () => {
   const block = fc.oneof(
     fc
       .tuple(fc.constantFrom("a", "b", "[ab]"), fc.integer({ min: 20, max: 63 }))
@@ -193,7 +193,7 @@ test("PA-6 the limits of 63 and 253 agree with a search that forgets nothing", (
     .filter((parsed) => parsed.ok)
     .map((parsed) => (parsed as { readonly value: Pattern }).value);
   const splits = { short: 0, none: 0, long: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(long, long, (one, other) => {
       const witness = overlap(one, other);
       expect(witness?.length).toBe(shortestByLayers(one, other));
@@ -207,8 +207,8 @@ test("PA-6 the limits of 63 and 253 agree with a search that forgets nothing", (
   expect(Math.min(splits.none, splits.long)).toBeGreaterThan(0);
 });
 
-test("PA-6 overlap is symmetric and reflexive", () => {
-  fc.assert(
+test("PA-6 overlap is symmetric and reflexive", async () => {
+  await fc.assert(
     fc.property(fc.oneof(smallPattern, livingPattern), fc.oneof(smallPattern, livingPattern), (one, other) => {
       expect(overlap(one, other)).toBe(overlap(other, one));
       expect(overlap(one, one)).toBeDefined();
@@ -217,14 +217,14 @@ test("PA-6 overlap is symmetric and reflexive", () => {
   );
 });
 
-test("a table agrees with a plain scan", () => {
+test("a table agrees with a plain scan", async () => {
   const tables = fc.array(fc.oneof(livingPattern, livingPattern, smallPattern), { maxLength: 40 });
   const asked = fc.array(fc.oneof(livingHostname, fc.constantFrom(...names).map(hostname)), {
     minLength: 5,
     maxLength: 20,
   });
   const seen = { found: 0, none: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(tables, asked, (patterns, hostnames) => {
       const table = buildTable(patterns.map((one, owner) => ({ pattern: one, owner })));
       for (const name of hostnames) {
@@ -240,10 +240,10 @@ test("a table agrees with a plain scan", () => {
   expect(Math.min(seen.found, seen.none) / (seen.found + seen.none)).toBeGreaterThan(0.1);
 });
 
-test("the first overlap agrees with a plain scan", () => {
+test("the first overlap agrees with a plain scan", async () => {
   const tables = fc.array(fc.oneof(livingPattern, smallPattern), { maxLength: 12 });
   const seen = { found: 0, none: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(tables, fc.oneof(livingPattern, smallPattern), (patterns, asked) => {
       const table = buildTable(patterns.map((one, owner) => ({ pattern: one, owner })));
       const all = patterns.flatMap((one, index) => (overlap(asked, one) === undefined ? [] : [index]));

@@ -3,7 +3,7 @@
  * spanner, removals by operators, and restored backups on either side. A bolt serves only an agent with its own
  * placement, and after the faults the agent is served in the spanner of its owner, or is out of the fleet.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { comparePlacements, isSamePlacement, type Placement } from "../../src/core/fleet-model/placement.ts";
 import { placementOf, type EnvoyRecord, type TakeOutKind } from "../../src/core/fleet-model/record.ts";
@@ -278,9 +278,9 @@ const steps: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ type: fc.constant("restore-agent" as const), back: fc.nat(3) }) },
 );
 
-test("GR-5 PL-3 PL-6 PL-7 PL-8 PL-9 PL-10 PL-19 served by its owner alone, or out, once faults end", () => {
+test("GR-5 PL-3 PL-6 PL-7 PL-8 PL-9 PL-10 PL-19 served by its owner alone, or out, once faults end", async () => {
   const seen = { adopted: 0, handed: 0, restored: 0, followed: 0, out: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(steps, { minLength: 5, maxLength: 60 }), (schedule) => {
       const model = new Model();
       model.enroll(0, false);

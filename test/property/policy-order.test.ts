@@ -2,7 +2,7 @@
  * The order of versions in a spanner of older and newer bolts that publish, fence each other and return, while rows
  * spread at random. The twin of an older bolt takes the last POLICY row in row order, and writes no other rows for it.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { required } from "../../src/core/kernel/assert.ts";
 import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
@@ -123,8 +123,8 @@ function orderAt([first]: readonly ModelBolt[]): RowId[] {
 
 const numRuns = sampled(300);
 
-test("PO-7 PO-102 a version knows exactly what its bolt had, and stands above all of that", () => {
-  fc.assert(
+test("PO-7 PO-102 a version knows exactly what its bolt had, and stands above all of that", async () => {
+  await fc.assert(
     fc.property(deeds, (some) => {
       const { bolts, publishes } = play(some, [], names.length);
       const order = orderAt(bolts);
@@ -139,9 +139,9 @@ test("PO-7 PO-102 a version knows exactly what its bolt had, and stands above al
   );
 });
 
-test("PO-101 what a fenced bolt published unaware stays below what was published in its absence", () => {
+test("PO-101 what a fenced bolt published unaware stays below what was published in its absence", async () => {
   let turned = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(deeds, fc.subarray([0, 3]), (some, old) => {
       const { bolts, publishes } = play(some, old, 1);
       const order = orderAt(bolts);

@@ -1,5 +1,5 @@
 /** Schedules of publishing over a whole spanner: splits, crashes between effects, and one policy in the end. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Verdict } from "../../sim/play/play.ts";
 import { playLines } from "../support/play-lines.ts";
@@ -27,8 +27,8 @@ const deeds = fc.array(
   { minLength: 2, maxLength: 8 },
 );
 
-test("PO-7 whatever is published where, during splits and crashes, one policy is live everywhere in the end", () => {
-  fc.assert(
+test("PO-7 whatever is published where, during splits and crashes, one policy is live everywhere in the end", async () => {
+  await fc.assert(
     fc.property(deeds, fc.boolean(), fc.nat({ max: 1_000 }), (some, splits, seed) => {
       const steps = some.map(({ at, on, does, word }) => {
         if (does === "crash") return `  - {at: ${at}s, fault: crash, bolt: b${on}, until: ${at + 20}s}`;

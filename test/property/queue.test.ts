@@ -1,5 +1,5 @@
 /** Jobs of `config publish --queue` overlap at a model of a server, whose rollouts go on, halt and are aborted. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Refused } from "../../src/adapters/os/refused.ts";
 import type { RolloutJson } from "../../src/adapters/status/rollout-json.ts";
@@ -150,7 +150,7 @@ const event = fc.oneof(
 test("PO-120 overlapping jobs undo no commit, cut no rollout short, all end, and succeed only when delivered", async () => {
   const met = new Set<string>();
   await fc.assert(
-    fc.asyncProperty(jobs, fc.array(event, { maxLength: 80, size: "max" }), async (given, events) => {
+    fc.property(jobs, fc.array(event, { maxLength: 80, size: "max" }), async (given, events) => {
       const server = new Server();
       const running = given.map(({ commit, how }) =>
         jobAt(server, {

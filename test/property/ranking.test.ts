@@ -1,5 +1,5 @@
 /** The ranking of fleets follows their changes, and always gives what a plain reading of its rule does. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { fleetRow, type SourcedRow, type FleetRow } from "../../src/core/fleet-model/fleet-row.ts";
 import { FleetTree } from "../../src/core/fleet-model/fleet-tree.ts";
@@ -50,9 +50,9 @@ function expectRanked(ranking: Ranking, reports: ReadonlyMap<BoltId, ReportedFle
   }
 }
 
-test("QU-120 each machine is in the one fleet with its highest placement, whatever was ranked before", () => {
+test("QU-120 each machine is in the one fleet with its highest placement, whatever was ranked before", async () => {
   const histories = fc.array(fc.array(edit, { maxLength: 4 }), { minLength: 10, maxLength: 20 });
-  fc.assert(
+  await fc.assert(
     fc.property(histories, (history) => {
       const ranking = new Ranking();
       const reports = new Map<BoltId, ReportedFleet>();
@@ -69,10 +69,10 @@ test("QU-120 each machine is in the one fleet with its highest placement, whatev
   );
 });
 
-test("a large fleet is ranked as soon as one of its machines has moved", () => {
+test("a large fleet is ranked as soon as one of its machines has moved", async () => {
   const [a, b] = bolts as [BoltId, BoltId];
   const first = {
-    ...fc.sample(row, { numRuns: 1, seed: 1 })[0],
+    ...(await fc.sample(row, { numRuns: 1, seed: 1 }))[0],
     fence: 0,
     generation: 1,
     placedBy: "route",

@@ -1,5 +1,5 @@
 /** Any text gives a value or problems: never an exception, never out of proportion. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { readServerConfig } from "../../src/adapters/config/server-config.ts";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
@@ -44,8 +44,8 @@ const mutated = fc
 const soup = fc.array(fc.constantFrom(...pieces), { maxLength: 60 }).map((parts) => parts.join(""));
 const anyText = fc.oneof(mutated, soup, fc.string({ unit: anyCharacter, maxLength: 80 }));
 
-test("RD-2 T47 any text gives a config or problems that can be shown", () => {
-  fc.assert(
+test("RD-2 T47 any text gives a config or problems that can be shown", async () => {
+  await fc.assert(
     fc.property(anyText, (text) => {
       const answer = readServerConfig(text, "server.yaml", { hostname: "h", folder: "/" });
       if (answer.ok) return;
@@ -57,7 +57,7 @@ test("RD-2 T47 any text gives a config or problems that can be shown", () => {
   );
 });
 
-test("RD-1 JSON means the same as YAML", () => {
+test("RD-1 JSON means the same as YAML", async () => {
   const json = fc.letrec((tie) => ({
     any: fc.oneof({ maxDepth: 4 }, fc.string(), fc.integer(), fc.boolean(), fc.constant(null), tie("list"), tie("map")),
     list: fc.array(tie("any"), { maxLength: 4 }),
@@ -67,7 +67,7 @@ test("RD-1 JSON means the same as YAML", () => {
       { maxKeys: 4, noNullPrototype: true },
     ),
   })).map;
-  fc.assert(
+  await fc.assert(
     fc.property(json, (value) => {
       const parsed = parseYaml(JSON.stringify(value));
       expect(parsed.ok ? parsed.source.value : parsed.complaints).toEqual(value);

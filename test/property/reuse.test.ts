@@ -1,17 +1,17 @@
 /** Buffers and results that are used again. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Writer } from "../../src/core/kernel/bytes.ts";
 import { memoizedByText } from "../../src/core/kernel/collections.ts";
 import { toHex } from "../../src/core/kernel/hex.ts";
 
-test("SM-30 writers that overlap, grow or are left unfinished keep their bytes apart", () => {
+test("SM-30 writers that overlap, grow or are left unfinished keep their bytes apart", async () => {
   const step = fc.record({
     slot: fc.nat(2),
     bytes: fc.uint8Array({ maxLength: 700, size: "max" }),
     end: fc.constantFrom("none", "finish", "lend", "drop"),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step), (steps) => {
       const open = new Map<number, { readonly writer: Writer; readonly digits: string }>();
       const finished = new Map<Uint8Array, string>();

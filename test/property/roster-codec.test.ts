@@ -1,5 +1,5 @@
 /** Bytes of rows and profiles under fuzzing. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
 import { toHex } from "../../src/core/kernel/hex.ts";
@@ -53,8 +53,8 @@ const laterHead: fc.Arbitrary<RowHeader> = fc.record({
   wallMs: count,
 });
 
-test("RO-3 a row comes back from its bytes, and encodes to the same bytes", () => {
-  fc.assert(
+test("RO-3 a row comes back from its bytes, and encodes to the same bytes", async () => {
+  await fc.assert(
     fc.property(laterHead, laterBody, (head, body) => {
       const payload = encodeRow(head, body);
       const row = decodeRow(payload);
@@ -64,14 +64,14 @@ test("RO-3 a row comes back from its bytes, and encodes to the same bytes", () =
   );
 });
 
-test("RO-3 any bytes give a row or a refusal, and whatever is read encodes to those bytes and no others", () => {
+test("RO-3 any bytes give a row or a refusal, and whatever is read encodes to those bytes and no others", async () => {
   const flips = fc.array(fc.tuple(fc.nat({ max: 400 }), fc.nat({ max: 255 })), { minLength: 1, maxLength: 4 });
   const mangled = fc.tuple(laterHead, laterBody, flips).map(([head, body, changes]) => {
     const payload = encodeRow(head, body);
     for (const [at, value] of changes) payload[at % payload.length] = value;
     return payload;
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.uint8Array({ maxLength: 400 }), mangled), (payload) => {
       const row = decodeRow(payload);
       if (row instanceof Malformed || row.body.kind === "inert") return;
@@ -81,11 +81,11 @@ test("RO-3 any bytes give a row or a refusal, and whatever is read encodes to th
   );
 });
 
-test("any bytes give a profile or a refusal, and whatever is read encodes to those bytes and no others", () => {
+test("any bytes give a profile or a refusal, and whatever is read encodes to those bytes and no others", async () => {
   const script = new RosterScript();
   const { bytes } = makeProfile("a", script.found("a").message.id);
   const mangled = fc.array(fc.tuple(fc.nat({ max: bytes.length - 1 }), fc.nat({ max: 255 })), { maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(mangled, fc.uint8Array({ maxLength: 300 }), (changes, noise) => {
       const payload = bytes.slice();
       for (const [at, value] of changes) payload[at] = value;

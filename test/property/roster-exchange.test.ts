@@ -1,5 +1,5 @@
 /** Any two rosters of one world become equal by exchanging, cheaply. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { History } from "../../sim/fuzz/convergence/history.ts";
 import { profileBytes, rowBytes } from "../../src/core/roster/exchange.ts";
@@ -50,8 +50,8 @@ function idleBytes(roster: Roster): number {
   return idle.reduce((sum, row) => sum + rowBytes(row), 0);
 }
 
-test("RO-11 any two rosters agree after few exchanges, whoever asks, within small pages too", () => {
-  fc.assert(
+test("RO-11 any two rosters agree after few exchanges, whoever asks, within small pages too", async () => {
+  await fc.assert(
     fc.property(pairs, fc.boolean(), fc.constantFrom(900, 2_000, 16_000, 61_440), (pair, swaps, limitBytes) => {
       const one = rosterOf(pair.grown, closedPart(pair.grown, pair.one), pair.stampsOne);
       const two = rosterOf(pair.grown, closedPart(pair.grown, pair.two), pair.stampsTwo);
@@ -68,8 +68,8 @@ test("RO-11 any two rosters agree after few exchanges, whoever asks, within smal
   );
 });
 
-test("an exchange moves at most twice what differs, plus the heads of each author from each side", () => {
-  fc.assert(
+test("an exchange moves at most twice what differs, plus the heads of each author from each side", async () => {
+  await fc.assert(
     fc.property(pairs, (pair) => {
       const one = rosterOf(pair.grown, closedPart(pair.grown, pair.one), pair.stampsOne);
       const two = rosterOf(pair.grown, closedPart(pair.grown, pair.two), pair.stampsTwo);

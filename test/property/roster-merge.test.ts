@@ -1,5 +1,5 @@
 /** The laws of merging, over grown row sets and every kind of schedule. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Roster } from "../../src/core/roster/roster.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
@@ -21,13 +21,13 @@ function expectSame(roster: Roster, reference: Roster): void {
   expect(viewText(roster)).toBe(viewText(reference));
 }
 
-test("RO-1 any order and any repetition, row by row, gives the same roster", () => {
+test("RO-1 any order and any repetition, row by row, gives the same roster", async () => {
   const schedules = grownRosters(60).chain((grown) => {
     const order = fc.shuffledSubarray([...grown.rows], { minLength: grown.rows.length });
     const repeats = fc.shuffledSubarray([...grown.rows]);
     return fc.record({ rows: fc.constant(grown.rows), order, repeats });
   });
-  fc.assert(
+  await fc.assert(
     fc.property(schedules, ({ rows, order, repeats }) => {
       const roster = Roster.create();
       for (const row of [...order, ...repeats]) expect(roster.merge([row]).refused).toEqual([]);
@@ -37,13 +37,13 @@ test("RO-1 any order and any repetition, row by row, gives the same roster", () 
   );
 });
 
-test("RO-1 any partition into parts that merge in any order gives the same roster", () => {
+test("RO-1 any partition into parts that merge in any order gives the same roster", async () => {
   const schedules = grownRosters(60).chain((grown) => {
     const owners = fc.array(fc.nat({ max: 3 }), { minLength: grown.rows.length, maxLength: grown.rows.length });
     const meetings = fc.array(fc.tuple(fc.nat({ max: 3 }), fc.nat({ max: 3 })), { maxLength: 12 });
     return fc.record({ rows: fc.constant(grown.rows), owners, meetings });
   });
-  fc.assert(
+  await fc.assert(
     fc.property(schedules, ({ rows, owners, meetings }) => {
       const parts = [0, 1, 2, 3].map((part) => rosterOf(rows.filter((_, at) => owners[at] === part)));
       const everything = (roster: Roster): SignedRow[] => [...roster.image().rows, ...roster.image().waiting];
@@ -57,8 +57,8 @@ test("RO-1 any partition into parts that merge in any order gives the same roste
   );
 });
 
-test("RO-1 all permutations of up to six rows give the same roster", () => {
-  fc.assert(
+test("RO-1 all permutations of up to six rows give the same roster", async () => {
+  await fc.assert(
     fc.property(grownRosters(40), ({ rows }) => {
       const few = rows.slice(0, 6);
       const reference = rosterOf(few);
@@ -75,11 +75,11 @@ test("RO-1 all permutations of up to six rows give the same roster", () => {
   );
 });
 
-test("RO-1 what a merge reports is what was news, once each", () => {
+test("RO-1 what a merge reports is what was news, once each", async () => {
   const halves = grownRosters(50).chain((grown) => {
     return fc.record({ rows: fc.constant(grown.rows), first: fc.shuffledSubarray([...grown.rows]) });
   });
-  fc.assert(
+  await fc.assert(
     fc.property(halves, ({ rows, first }) => {
       const roster = Roster.create();
       const reported = [...roster.merge(first).merged, ...roster.merge(rows).merged].map((row) => row.message.id);
@@ -89,11 +89,11 @@ test("RO-1 what a merge reports is what was news, once each", () => {
   );
 });
 
-test("BO-6 a roster restored from its image goes on as the roster itself", () => {
+test("BO-6 a roster restored from its image goes on as the roster itself", async () => {
   const halves = grownRosters(50).chain((grown) => {
     return fc.record({ rows: fc.constant(grown.rows), first: fc.shuffledSubarray([...grown.rows]) });
   });
-  fc.assert(
+  await fc.assert(
     fc.property(halves, ({ rows, first }) => {
       const roster = Roster.create();
       for (const row of first) roster.merge([row]);

@@ -1,5 +1,5 @@
 /** The view against a slow reference, over generated row sets in every order of arrival, whole and with gaps. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { History } from "../../sim/fuzz/convergence/history.ts";
 import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
@@ -95,8 +95,8 @@ function arrivals(maxSteps: number, minShare: number): fc.Arbitrary<{ grown: His
 const inOrder = (grown: History, order: readonly number[]): SignedRow[] => order.flatMap((at) => grown.rows[at] ?? []);
 const messagesOf = (rows: readonly SignedRow[]): Row[] => rows.map(({ message }) => message);
 
-test("VI-1 VI-2 VI-3 VI-4 VI-5 VI-6 VI-7 VI-8 VI-20 VI-22 in any order the view is that of the twin", () => {
-  fc.assert(
+test("VI-1 VI-2 VI-3 VI-4 VI-5 VI-6 VI-7 VI-8 VI-20 VI-22 in any order the view is that of the twin", async () => {
+  await fc.assert(
     fc.property(arrivals(45, 1), ({ grown, order }) => {
       const rows = inOrder(grown, order);
       const roster = Roster.create();
@@ -107,8 +107,8 @@ test("VI-1 VI-2 VI-3 VI-4 VI-5 VI-6 VI-7 VI-8 VI-20 VI-22 in any order the view 
   );
 });
 
-test("VI-19 a view that is read after every row is that of the twin every time", () => {
-  fc.assert(
+test("VI-19 a view that is read after every row is that of the twin every time", async () => {
+  await fc.assert(
     fc.property(arrivals(30, 0.9), ({ grown, order }) => {
       const roster = Roster.create();
       roster.merge(grown.rows.slice(0, 1));
@@ -121,8 +121,8 @@ test("VI-19 a view that is read after every row is that of the twin every time",
   );
 });
 
-test("VI-13 the view of a set with gaps is that of the rows whose ancestry is whole", () => {
-  fc.assert(
+test("VI-13 the view of a set with gaps is that of the rows whose ancestry is whole", async () => {
+  await fc.assert(
     fc.property(arrivals(45, 0.8), fc.array(pick, { maxLength: 4 }), ({ grown, order }, batches) => {
       const [genesis] = grown.rows;
       const rows = [...(genesis === undefined ? [] : [genesis]), ...inOrder(grown, order)];
@@ -192,9 +192,9 @@ const hosts = ["a-1", "b-1", "c-1", "d-1", "e-1", "p0-1", "p1-1", "p2-1", "p3-1"
 const wanted = ["q-*", "p0-*", "p1-*", "a-*"];
 const someStates = fc.array(fc.constantFrom<ServiceState>("active", "active", "draining", "leaving"), { maxLength: 5 });
 
-test("VI-15 VI-16 VI-22 owners, contests and overlaps are what a scan of all claims says", () => {
+test("VI-15 VI-16 VI-22 owners, contests and overlaps are what a scan of all claims says", async () => {
   const seen = { pinned: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(busyRosters(60), someStates, (grown, some) => {
       const roster = Roster.create();
       roster.merge(grown.rows);

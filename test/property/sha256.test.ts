@@ -1,12 +1,12 @@
 /** Node's SHA-256 against the portable one, over any bytes. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { portableSha256 } from "../../src/core/kernel/digest.ts";
 import { nodeSha256 } from "../../src/adapters/crypto/install-sha256.ts";
 import { anyCharacter } from "../support/any-character.ts";
 
-test("SE-3 Node's SHA-256 and the portable one agree, as bytes and as hex", () => {
-  fc.assert(
+test("SE-3 Node's SHA-256 and the portable one agree, as bytes and as hex", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 300 }), (input) => {
       expect(nodeSha256.bytes(input)).toEqual(portableSha256.bytes(input));
       expect(nodeSha256.hex(input)).toBe(portableSha256.hex(input));
@@ -14,9 +14,9 @@ test("SE-3 Node's SHA-256 and the portable one agree, as bytes and as hex", () =
   );
 });
 
-test("SE-3 both hash a text as its UTF-8, a lone surrogate as U+FFFD", () => {
+test("SE-3 both hash a text as its UTF-8, a lone surrogate as U+FFFD", async () => {
   const unit = fc.oneof(fc.string({ unit: anyCharacter, maxLength: 3 }), fc.constantFrom("\ud800", "\udfff"));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit }), (text) => {
       const expected = portableSha256.hex(new TextEncoder().encode(text));
       expect(nodeSha256.hex(text)).toEqual(expected);
@@ -25,9 +25,9 @@ test("SE-3 both hash a text as its UTF-8, a lone surrogate as U+FFFD", () => {
   );
 });
 
-test("SE-3 both give the same HMAC, also with a key that is empty or longer than a block", () => {
+test("SE-3 both give the same HMAC, also with a key that is empty or longer than a block", async () => {
   const bytes = fc.uint8Array({ maxLength: 200, size: "max" });
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, bytes, (key, input) => {
       expect(nodeSha256.hmac(key, input)).toStrictEqual(portableSha256.hmac(key, input));
     }),

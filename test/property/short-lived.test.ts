@@ -1,11 +1,11 @@
 /** Entries that nearly always end before the next begins. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { InFlightMap } from "../../src/core/kernel/collections.ts";
 
-test("what is short-lived is found as in a map, in whatever order it ends", () => {
+test("what is short-lived is found as in a map, in whatever order it ends", async () => {
   const steps = fc.array(fc.record({ key: fc.nat(6), isTaken: fc.boolean() }), { maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (given) => {
       const found = new InFlightMap<number, string>();
       const model = new Map<number, string>();

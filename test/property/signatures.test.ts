@@ -1,5 +1,5 @@
 /** Signatures with every mix of torsion in key and R: the fast path never says yes where the rule says no. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { createEd25519, isValidByNode, isValidByZip215 } from "../../src/adapters/crypto/ed25519.ts";
 import { createStandInSignatures } from "../../src/adapters/crypto/stand-in.ts";
@@ -15,9 +15,9 @@ const shapes = fc.record({
   highS: fc.boolean(),
 });
 
-test("SE-3 a yes of node:crypto is a yes of ZIP 215, and a bolt's verdict is the rule's", () => {
+test("SE-3 a yes of node:crypto is a yes of ZIP 215, and a bolt's verdict is the rule's", async () => {
   const signatures = createEd25519();
-  fc.assert(
+  await fc.assert(
     fc.property(shapes, fc.boolean(), (shape, isTampered) => {
       const { publicKey, bytes, signature } = buildEdge(shape);
       const judged = isTampered ? Uint8Array.of(...bytes, 1) : bytes;
@@ -30,13 +30,13 @@ test("SE-3 a yes of node:crypto is a yes of ZIP 215, and a bolt's verdict is the
   );
 });
 
-test("any bytes as key, message and signature give a verdict, never an exception", () => {
+test("any bytes as key, message and signature give a verdict, never an exception", async () => {
   const anyBytes = (maxLength: number) => fc.uint8Array({ maxLength });
   for (const signatures of [createEd25519(), createStandInSignatures(1)]) {
     const key = signatures.generate(new Uint8Array(32).fill(1));
     const anyKey = fc.oneof(anyBytes(40), fc.uint8Array({ minLength: 32, maxLength: 32 }), fc.constant(key.publicKey));
     const anySignature = fc.oneof(anyBytes(80), fc.uint8Array({ minLength: 64, maxLength: 64 }));
-    fc.assert(
+    await fc.assert(
       fc.property(anyKey, anyBytes(50), anySignature, (publicKey, bytes, signature) => {
         expect(signatures.verify(publicKey, bytes, signature)).toBe(false);
       }),

@@ -1,5 +1,5 @@
 /** Placements, statements and what agents say: orders, bytes and signatures. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   adoptedBy,
@@ -41,8 +41,8 @@ const agent = boltOf("agent");
 const envoy = agent.id as string as EnvoyId;
 const genesis: RowId = genesisOf("test");
 
-test("PL-1 placements are totally ordered, and hand-over and adoption give a higher one", () => {
-  fc.assert(
+test("PL-1 placements are totally ordered, and hand-over and adoption give a higher one", async () => {
+  await fc.assert(
     fc.property(placement, placement, placement, bolt, (a, b, c, owner: BoltId) => {
       expect(Math.sign(comparePlacements(a, b))).toBe(0 - Math.sign(comparePlacements(b, a)));
       if (comparePlacements(a, b) > 0 && comparePlacements(b, c) > 0)
@@ -55,8 +55,8 @@ test("PL-1 placements are totally ordered, and hand-over and adoption give a hig
   );
 });
 
-test("PL-2 statements come back from their bytes, under their own key and in their own domain alone", () => {
-  fc.assert(
+test("PL-2 statements come back from their bytes, under their own key and in their own domain alone", async () => {
+  await fc.assert(
     fc.property(
       placement,
       hostname,
@@ -88,8 +88,8 @@ test("PL-2 statements come back from their bytes, under their own key and in the
   );
 });
 
-test("PL-2 WI-6 any bytes are read or refused, and nothing throws", () => {
-  fc.assert(
+test("PL-2 WI-6 any bytes are read or refused, and nothing throws", async () => {
+  await fc.assert(
     fc.property(
       fc.uint8Array({ maxLength: 300 }),
       fc.uint8Array({ minLength: 64, maxLength: 64 }),

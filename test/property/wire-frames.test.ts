@@ -1,5 +1,5 @@
 /** Messages with anything in them that they may hold, there and back; and their bytes cut and flipped. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
 import { toHex } from "../../src/core/kernel/hex.ts";
@@ -315,8 +315,8 @@ function signedIn(value: unknown): { message: unknown; bytes: Uint8Array; signat
   return Object.values(value).flatMap(signedIn);
 }
 
-test("WI-5 a frame of any kind with anything in it is decoded as it was encoded, signed bytes unchanged", () => {
-  fc.assert(
+test("WI-5 a frame of any kind with anything in it is decoded as it was encoded, signed bytes unchanged", async () => {
+  await fc.assert(
     fc.property(frame, (given) => {
       expect(decodeFrame(encodeFrame(given), toySignatures)).toEqual(given);
     }),
@@ -324,9 +324,9 @@ test("WI-5 a frame of any kind with anything in it is decoded as it was encoded,
   );
 });
 
-test("WI-6 WI-2 T13 a cut or flipped frame gives Malformed or a frame whose signed parts are whole", () => {
+test("WI-6 WI-2 T13 a cut or flipped frame gives Malformed or a frame whose signed parts are whole", async () => {
   let read = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(damaged(frame.map(encodeFrame)), (bytes) => {
       const decoded = decodeFrame(bytes, toySignatures);
       if (decoded instanceof Malformed) return;
@@ -348,12 +348,12 @@ test("WI-6 WI-2 T13 a cut or flipped frame gives Malformed or a frame whose sign
   expect(read).toBeGreaterThan(sampled(50));
 });
 
-test("WI-5 a beacon or row goes through a datagram as it was, and through none of another spanner", () => {
+test("WI-5 a beacon or row goes through a datagram as it was, and through none of another spanner", async () => {
   const message = fc.oneof(
     beacon.map((given) => ({ beacon: given })),
     row.map((given) => ({ row: given })),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(message, rowId, (given, genesis) => {
       const isBeacon = "beacon" in given;
       const keys = datagramKeys(isBeacon ? given.beacon.message.genesis : genesis, "prod");
@@ -373,7 +373,7 @@ test("WI-5 a beacon or row goes through a datagram as it was, and through none o
   );
 });
 
-test("WI-1 WI-2 T15 T23 a cut or flipped datagram is dropped for a reason, whatever it held", () => {
+test("WI-1 WI-2 T15 T23 a cut or flipped datagram is dropped for a reason, whatever it held", async () => {
   const genesis = "1a".repeat(32) as RowId;
   const keys = datagramKeys(genesis, "prod");
   const ours = plainBeacon.map((given) => signBeacon({ ...given, genesis }, signerOf(given.author)));
@@ -382,7 +382,7 @@ test("WI-1 WI-2 T15 T23 a cut or flipped datagram is dropped for a reason, whate
     row.map((given) => datagramOf({ row: given }, keys) ?? new Uint8Array(1)),
   );
   const marks = new Map(["east", "west", "north"].map((name) => [keyOf(name), { incarnation: 0, number: 0 }]));
-  fc.assert(
+  await fc.assert(
     fc.property(whole, fc.nat(), fc.nat(7), (bytes, at, bit) => {
       const cut = bytes.slice(0, at % bytes.length);
       const flipped = bytes.map((byte, index) => (index === at % bytes.length ? byte ^ (1 << bit) : byte));
@@ -408,8 +408,8 @@ const bundle: fc.Arbitrary<OpenBundle> = fc.record({
   tokenSeed: bytesOf(32),
 });
 
-test("WI-8 a bundle comes back from its text, and any text gives a bundle or BUNDLE_CORRUPT", () => {
-  fc.assert(
+test("WI-8 a bundle comes back from its text, and any text gives a bundle or BUNDLE_CORRUPT", async () => {
+  await fc.assert(
     fc.property(bundle, fc.nat(), (given, at) => {
       const code = encodeBundle(given);
       expect(decodeBundle(code)).toEqual({ ok: true, value: given });
@@ -419,7 +419,7 @@ test("WI-8 a bundle comes back from its text, and any text gives a bundle or BUN
   );
   const near = fc.string({ unit: anyCharacter, maxLength: 300 }).map((rest) => `vigo1-${rest}`);
   const alphabet = fc.stringMatching(/^[\w-]*$/u).map((rest) => `vigo1-${rest}`);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.string({ unit: anyCharacter }), near, alphabet), (given) => {
       expect(decodeBundle(given)).toMatchObject({ ok: false, refusal: { code: "BUNDLE_CORRUPT" } });
     }),
@@ -429,7 +429,7 @@ test("WI-8 a bundle comes back from its text, and any text gives a bundle or BUN
 
 const box = (label: string): Secret => Object.freeze({ label }) as Secret;
 
-test("WI-5 what is recorded is read back as it was, maps, sets, bytes and signed messages too", () => {
+test("WI-5 what is recorded is read back as it was, maps, sets, bytes and signed messages too", async () => {
   const value = fc.record({
     frame,
     proof,
@@ -448,7 +448,7 @@ test("WI-5 what is recorded is read back as it was, maps, sets, bytes and signed
       .map((entries) => new Map(entries)),
     secret: text.map(box),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(value, (given) => {
       const line = recordedText(given);
       expect(line).not.toContain("\n");
@@ -458,7 +458,7 @@ test("WI-5 what is recorded is read back as it was, maps, sets, bytes and signed
   );
 });
 
-test("WI-6 a damaged line of a recording is read as something or is Malformed, never another exception", () => {
+test("WI-6 a damaged line of a recording is read as something or is Malformed, never another exception", async () => {
   const line = fc
     .record({ frame, bytes: bytesOf(4), map: fc.constant(new Map([[1, new Set([2])]])) })
     .map(recordedText);
@@ -481,7 +481,7 @@ test("WI-6 a damaged line of a recording is read as something or is Malformed, n
     }
     return damagedLine;
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.oneof(
         changed,

@@ -1,6 +1,6 @@
 /** Bytes from anyone: whatever they are, they give a message or a refusal, and what was signed stays as it was. */
 import { expect, test } from "vitest";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
 import { sha256 } from "../../src/core/kernel/digest.ts";
 import { toHex } from "../../src/core/kernel/hex.ts";
@@ -114,9 +114,9 @@ test("WI-5 every kind of frame is decoded as it was encoded", () => {
   for (const frame of frames) expect(decodeFrame(encodeFrame(frame), toySignatures)).toEqual(frame);
 });
 
-test("WI-6 T23 any bytes give a frame or Malformed, and what a changed frame gives was signed by its signer", () => {
+test("WI-6 T23 any bytes give a frame or Malformed, and what a changed frame gives was signed by its signer", async () => {
   const any = fc.oneof(fc.uint8Array({ maxLength: 400 }), mangled(frames.map(encodeFrame)));
-  fc.assert(
+  await fc.assert(
     fc.property(any, (bytes) => {
       const frame = decodeFrame(bytes, toySignatures);
       if (frame instanceof Malformed || frame.type !== "notification" || frame.message.type !== "row") return;
@@ -127,13 +127,13 @@ test("WI-6 T23 any bytes give a frame or Malformed, and what a changed frame giv
   expect(decodeFrame(new Uint8Array(frameBytesMax + 1), toySignatures)).toBeInstanceOf(Malformed);
 });
 
-test("WI-1 T15 T16 any datagram is dropped for a reason or is the very one that was signed", () => {
+test("WI-1 T15 T16 any datagram is dropped for a reason or is the very one that was signed", async () => {
   const keys = datagramKeys(id("genesis"), "prod");
   const signed = { payload: beacon.bytes, signature: beacon.signature };
   const whole = [frameDatagram("beacon", signed, keys), frameDatagram("row", { ...signed, payload: row.bytes }, keys)];
   const marks = new Map([[east.id, { incarnation: 3, number: 4 }]]);
   let now = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.uint8Array({ maxLength: 1_300 }), mangled(whole)), (bytes) => {
       const judged = new DatagramGate().readDatagram(bytes, keys, marks, toySignatures, micros(now++));
       if (judged.ok) expect(judged.message).toEqual({ type: "beacon", beacon });
@@ -175,7 +175,7 @@ test("WI-5 how a bolt sees a full roster fits one message and comes back as it w
   expect(decodeFrame(encodeFrame(frame), toySignatures)).toEqual(frame);
 });
 
-test("WI-8 T5 a bundle survives white space, and a changed text is the same bundle or BUNDLE_CORRUPT", () => {
+test("WI-8 T5 a bundle survives white space, and a changed text is the same bundle or BUNDLE_CORRUPT", async () => {
   const bundle = {
     genesis: id("genesis"),
     spannerId: "prod",
@@ -188,13 +188,13 @@ test("WI-8 T5 a bundle survives white space, and a changed text is the same bund
   };
   const open = { bundle, tokenSeed: sha256(Uint8Array.of(9)) };
   const code = encodeBundle(open);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(code.length), fc.constantFrom(" ", "\n", "\r\n", "\t"), (at, gap) => {
       expect(decodeBundle(code.slice(0, at) + gap + code.slice(at))).toEqual({ ok: true, value: open });
     }),
   );
   const letter = fc.string({ unit: anyCharacter, minLength: 1, maxLength: 1 }).filter((one) => !/\s/u.test(one));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(code.length - 1), letter, fc.nat(2), (at, one, how) => {
       const after = code.slice(how === 1 ? at : at + 1);
       const text = code.slice(0, at) + (how === 2 ? "" : one) + after;
@@ -206,12 +206,12 @@ test("WI-8 T5 a bundle survives white space, and a changed text is the same bund
   );
 });
 
-test("a present is known by its first bytes, and nothing else is taken for one", () => {
+test("a present is known by its first bytes, and nothing else is taken for one", async () => {
   expect(isPresenting(presenting)).toBe(true);
   expect(isPresenting(asking)).toBe(false);
   for (const frame of frames) {
     const isPresent = frame.type === "request" && frame.request.type === "present-ancestry";
     expect(isPresenting(encodeFrame(frame))).toBe(isPresent);
   }
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 12 }), (bytes) => typeof isPresenting(bytes) === "boolean"));
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 12 }), (bytes) => typeof isPresenting(bytes) === "boolean"));
 });

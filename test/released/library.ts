@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "nod
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { tempFolder } from "../support/temp-folder.ts";
-import { git, lastRelease } from "./releases.ts";
+import { checkoutOf, git, lastRelease } from "./releases.ts";
 
 const top = join(import.meta.dirname, "..", "..");
 const page = readFileSync(join(top, "docs/reference/library.md"), "utf8");
@@ -23,15 +23,20 @@ function examplesIn(markdown: string): Record<string, string> {
 /** Runs Node in the project, and returns what it has printed. */
 type Node = (...words: string[]) => string;
 
-/** A project with the package, these files, and links to some packages of this checkout. */
-function project(installed: string, files: Readonly<Record<string, string>>, packages: readonly string[] = []): Node {
+/** A project with the package, these files, and links to some packages of a checkout. */
+function project(
+  installed: string,
+  files: Readonly<Record<string, string>>,
+  packages: readonly string[] = [],
+  from = top,
+): Node {
   const cwd = tempFolder();
   // The library needs no other package.
   const filter = (path: string): boolean => path !== join(installed, "node_modules");
   cpSync(installed, join(cwd, "node_modules/vigo-spanner"), { recursive: true, filter });
   for (const name of packages) {
     mkdirSync(dirname(join(cwd, "node_modules", name)), { recursive: true });
-    symlinkSync(join(top, "node_modules", name), join(cwd, "node_modules", name));
+    symlinkSync(join(from, "node_modules", name), join(cwd, "node_modules", name));
   }
   for (const [name, text] of Object.entries({ "package.json": "{}", ...files })) writeFileSync(join(cwd, name), text);
   return (...words) => {
@@ -44,7 +49,7 @@ function project(installed: string, files: Readonly<Record<string, string>>, pac
 
 const strictly = [
   join(top, "node_modules/typescript-native/bin/tsc"),
-  ..."--noEmit --strict --exactOptionalPropertyTypes --target es2022 --lib es2022".split(" "),
+  ..."--noEmit --strict --exactOptionalPropertyTypes --target es2025 --lib es2025".split(" "),
 ];
 
 const typed = `import { play, start, type Machine, type Scenario } from "vigo-spanner/sim";
@@ -63,7 +68,7 @@ const imports = `import { createRequire } from "node:module";
 const require = createRequire(import.meta.url);
 const traces = () => [Reflect.ownKeys(globalThis).map(String), process.eventNames().map(String), Object.keys(Reflect),
   process.getActiveResourcesInfo().filter((kind) => !/Req/.test(kind)), process.exitCode, Error.stackTraceLimit].join();
-// Node 24 opens stderr as soon as anything imports node:util.
+// Node opens stderr as soon as anything imports node:util.
 await import("node:util");
 const before = traces();
 const names = Object.keys(await import("vigo-spanner/sim"));
@@ -119,7 +124,7 @@ export function libraryTests(installed: string): void {
     const tests = Object.keys(released).filter((name) => name.endsWith(".test.mjs"));
     expect(tests).not.toEqual([]);
     if (Object.entries(released).every(([name, text]) => examples[name] === text)) return;
-    const node = project(installed, released, ["fast-check", "@types/node"]);
+    const node = project(installed, released, ["fast-check", "@types/node"], checkoutOf(lastRelease()));
     node(...strictly, "--module", "nodenext", "--types", "node", "--allowJs", "--checkJs", ...tests);
     node("--test", ...tests);
   });

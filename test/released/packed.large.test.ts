@@ -1,6 +1,6 @@
-/** What `npm pack` gives runs outside of a checkout, with its dependencies and nothing else: programs and library. */
+/** What `npm pack` gives runs outside of a checkout, with nothing beside it: programs and library. */
 import { execFileSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -12,7 +12,6 @@ const top = join(import.meta.dirname, "..", "..");
 
 interface Package {
   readonly bin: Readonly<Record<string, string>>;
-  readonly dependencies?: Readonly<Record<string, string>>;
 }
 
 function packageAt(folder: string): Package {
@@ -24,21 +23,13 @@ const installed = join(place, "package");
 beforeAll(() => install(place));
 afterAll(() => rmSync(place, { recursive: true, force: true }));
 
-/** Makes the package as npm unpacks it, with what it depends on as this checkout has it. */
+/** Makes the package as npm unpacks it. */
 function install(folder: string): void {
   const packed = execFileSync("npm", ["pack", "--silent", "--pack-destination", folder], {
     cwd: top,
     encoding: "utf8",
   });
   execFileSync("tar", ["-xzf", packed.trim(), "-C", folder], { cwd: folder });
-  const modules = join(folder, "package", "node_modules");
-  const add = (name: string): void => {
-    const from = join(top, "node_modules", name);
-    mkdirSync(join(modules, name), { recursive: true });
-    cpSync(from, join(modules, name), { recursive: true });
-    for (const next of Object.keys(packageAt(from).dependencies ?? {})) add(next);
-  };
-  for (const name of Object.keys(packageAt(top).dependencies ?? {})) add(name);
 }
 
 test("an installation outside of a checkout runs all programs, scenarios, the fuzzer, the search and the trial", () => {

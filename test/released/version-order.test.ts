@@ -1,7 +1,7 @@
 /** Bolts of two releases serve the same version only if they derive the same from equal rows, however odd those are. */
 import { createRequire } from "node:module";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { RowId } from "../../src/core/kernel/id.ts";
 import type { World } from "../../src/core/rooms/context.ts";
@@ -90,9 +90,9 @@ function derivedBy(build: typeof today, rows: readonly SignedRow[], liveAt: numb
   return { views, order: policies.map(({ row }) => row), ranks, rivals: rivals.map(({ row }) => row) };
 }
 
-test("RL-3 RL-4 PO-101 PO-102 versions have the order and the rivals that they have in the last release", () => {
+test("RL-3 RL-4 PO-101 PO-102 versions have the order and the rivals that they have in the last release", async () => {
   const seen = { reordered: 0, rivals: 0, undone: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(deed, { maxLength: 40, size: "max" }), fc.nat(30), (deeds, liveAt) => {
       const rows = rowsOf(deeds);
       const then = derivedBy(released, rows, liveAt);

@@ -1,5 +1,5 @@
 /** The unit of `fc.string` for any text. The unit "binary" gives the same, but first fills a map with a million entries. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const firstSurrogate = 0xd800;
 const surrogates = 0x800;

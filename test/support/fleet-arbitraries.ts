@@ -1,5 +1,5 @@
 /** Arbitrary rows of fleets, questions about them, and runs. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { fleetRow, reachabilities, type FleetKey, type FleetRow } from "../../src/core/fleet-model/fleet-row.ts";
 import { diffRows, type RowPatch } from "../../src/core/fleet-model/fleet-patch.ts";
 import type { FleetVersion } from "../../src/core/fleet-model/fleet-history.ts";

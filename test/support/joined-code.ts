@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { threadId, Worker } from "node:worker_threads";
 import { buildSync } from "esbuild";
-import { apart, banner } from "../../src/packaging/bundle/programs.ts";
+import { banner } from "../../src/packaging/bundle/programs.ts";
 
 const folder = fileURLToPath(new URL("../../.build/threads/", import.meta.url));
 const joined = new Map<string, string>();
@@ -23,10 +23,9 @@ export function joinedFile(...sources: readonly (URL | string)[]): string {
     stdin: { contents, resolveDir: import.meta.dirname },
     outfile,
     bundle: true,
-    external: [...apart],
     banner: { js: banner },
     platform: "node",
-    target: "node20",
+    target: "node26",
     format: "esm",
     logLevel: "error",
   });

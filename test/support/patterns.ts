@@ -1,5 +1,5 @@
 /** Patterns and hostnames for tests: short ways to make valid ones, a slow twin of each rule, and generators. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parsePattern, type Pattern } from "../../src/core/pattern/glob.ts";
 import { parseHostname, type Hostname } from "../../src/core/pattern/hostname.ts";
 

@@ -3,7 +3,7 @@
  * one. `npm run fuzz` does so to find more failures, and sets an end with PROPERTY_END: then a property ends with the
  * values tried so far, and a failure is reported as far as it is shrunk.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeEach } from "vitest";
 
 declare module "vitest" {
@@ -21,24 +21,23 @@ class OutOfTime extends Error {
 const seed = Number(process.env["PROPERTY_SEED"] ?? 1);
 if (!Number.isInteger(seed)) throw new Error("PROPERTY_SEED is a whole number.");
 const end = process.env["PROPERTY_END"];
-fc.configureGlobal(end === undefined ? { seed } : untilEnd(Number(end)));
+fc.configureGlobal({ seed });
+if (end !== undefined) fc.installGlobalPlugin(untilEnd(Number(end)));
 
-function untilEnd(endMs: number): Parameters<typeof fc.configureGlobal>[0] {
+function untilEnd(endMs: number): fc.UniversalPlugin {
   let counted: { propertyRuns?: number } = {};
   beforeEach(({ skip, task }) => {
     if (Date.now() >= endMs) skip();
     counted = task.meta;
   });
-  return {
-    seed,
-    // Read anew for each property.
-    get interruptAfterTimeLimit() {
-      return Math.max(0, endMs - Date.now());
-    },
-    reporter: (run) => {
+  return () => ({
+    decorateRun:
+      (run) =>
+      (...given) =>
+        Date.now() >= endMs ? new fc.PreconditionFailure(true) : run(...given),
+    onAllRunsComplete: (run) => {
       counted.propertyRuns = (counted.propertyRuns ?? 0) + run.numRuns;
       if (run.interrupted && run.counterexamplePath === null) throw new OutOfTime();
-      if (run.failed) throw new Error(fc.defaultReportMessage(run), { cause: run.errorInstance });
     },
-  };
+  });
 }

@@ -95,7 +95,7 @@ export function dialRaw(port: number): Promise<RawPeer> {
       () => stream.pause(),
     );
     stream.on("data", (message: PeerMessage) => peer.received.add(message.message));
-    stream.on("error", (error) => {
+    stream.on("error", (error: Error) => {
       peer.received.add({ case: "ended", value: error.message });
       reject(error);
     });

@@ -1,5 +1,5 @@
 /** The histories of `vigosim fuzz --about convergence` as values of fast-check, which shrinks them by itself. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { History } from "../../sim/fuzz/convergence/history.ts";
 import { historyBolts } from "../../sim/fuzz/convergence/steps.ts";
 import type { RowId } from "../../src/core/kernel/id.ts";

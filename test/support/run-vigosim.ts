@@ -5,9 +5,6 @@ import { join } from "node:path";
 export const root = join(import.meta.dirname, "..", "..");
 const program = join(root, ".build", "run", "sim", "main.js");
 
-/** The Node for long simulations: the faster one that .ci/run names, or else this one. */
-export const simulationNode = process.env["VIGO_SIMULATION_NODE"] ?? process.execPath;
-
 interface Ended {
   readonly code: number;
   readonly stdout: string;
@@ -31,11 +28,10 @@ export function vigosim(
   args: readonly string[],
   node: readonly string[] = [],
   env: Record<string, string> = {},
-  binary: string = process.execPath,
 ): Promise<Ended> {
   return new Promise((resolve) => {
     const options = { cwd: root, env: { ...process.env, ...env }, maxBuffer: 64 * 1_024 * 1_024 };
-    const child = execFile(binary, [...node, program, ...args], options, (_error, stdout, stderr) => {
+    const child = execFile(process.execPath, [...node, program, ...args], options, (_error, stdout, stderr) => {
       resolve({ code: child.exitCode ?? -1, stdout, stderr });
     });
   });

@@ -1,7 +1,6 @@
 /** What this project is built on is named to the byte (T58): exact versions, hashes, and no surprise at install. */
 import { subset } from "semver";
 import { expect, test } from "vitest";
-import { apart } from "../../src/packaging/bundle/programs.ts";
 import { unnamed, usageFindings, type Manifest } from "./packages.ts";
 import { loadProject, loadSources, loadText, loadTestConfig } from "./source.ts";
 
@@ -16,7 +15,7 @@ interface Locked {
 }
 
 /** Their scripts fetch or build a binary, or print advice; the server needs the first one alone. */
-const withScripts = ["@photostructure/sqlite", "esbuild", "protobufjs"];
+const withScripts = ["esbuild", "protobufjs"];
 
 /** What is wrong with a manifest and the lock file beside it. */
 function packageFindings(
@@ -90,25 +89,18 @@ test("TI-20 a package nobody imports, a needless exception and an import of some
   expect(usageFindings(manifest, [uses, inTest])).toEqual([]);
 });
 
-test("TI-20 an installation gets the packages that cannot be joined into the programs, and no others", () => {
-  const { dependencies } = load<Manifest>("package.json");
-  expect(Object.keys(dependencies)).toEqual(apart);
+test("TI-20 an installation needs no other package, because the programs are bundled", () => {
+  expect(load<Manifest>("package.json").dependencies).toBeUndefined();
 });
-
-/** They ask for a newer Node than they need; loaded only by `inject` of fastify, which nobody calls here. */
-const boasting = ["light-my-request/node_modules/cookie"];
 
 test("TI-20 the versions of Node that package.json names are versions that every package runs on", () => {
   const { packages } = load<{ readonly packages: Readonly<Record<string, Locked>> }>("package-lock.json");
   const { engines } = load<{ readonly engines: { readonly node: string } }>("package.json");
   expect(packages[""]?.engines?.node).toBe(engines.node);
-  const wrong = Object.entries(packages).filter(([path, { engines: theirs, optional }]) => {
-    if (optional === true || boasting.some((name) => path === `node_modules/${name}`)) return false;
+  const wrong = Object.entries(packages).filter(([, { engines: theirs, optional }]) => {
+    if (optional === true) return false;
     return !subset(engines.node, theirs?.node ?? "*");
   });
   expect(wrong.map(([path, one]) => `${path} needs ${one.engines?.node}`)).toEqual([]);
   expect(subset(">=20", engines.node)).toBe(false);
-  const ready = loadText(".ci/ready.mjs");
-  const [, major, minor] = /major: (\d+), minor: (\d+)/u.exec(ready) ?? [];
-  expect(engines.node.startsWith(`^${major}.${minor}.0 `)).toBe(true);
 });

@@ -3,7 +3,7 @@ import ts from "typescript";
 import { importsOf, walk, type Source } from "./source.ts";
 
 export interface Manifest {
-  readonly dependencies: Readonly<Record<string, string>>;
+  readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies: Readonly<Record<string, string>>;
 }
 

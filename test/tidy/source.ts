@@ -71,7 +71,7 @@ export function isGenerated(path: string): boolean {
 export function parse(source: Source): ts.SourceFile {
   const known = parsed.get(source);
   if (known !== undefined) return known;
-  const tree = ts.createSourceFile(source.path, source.text, ts.ScriptTarget.ES2023, true);
+  const tree = ts.createSourceFile(source.path, source.text, ts.ScriptTarget.Latest, true);
   parsed.set(source, tree);
   return tree;
 }

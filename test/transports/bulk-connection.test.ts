@@ -1,6 +1,6 @@
 /** Both ends of a bulk connection, joined by pipes whose messages and time the test moves. */
 import { EventEmitter } from "node:events";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { PeerMessage } from "../../src/core/wire/gen/spanner_pb.ts";
 import { BulkConnection, type BulkDial } from "../../transports/grpc/bulk-connection.ts";
@@ -128,13 +128,13 @@ test("TR-114 a connection to a bolt of 0.5.0 stays open, and is never silent for
   expect([link.open, link.endings]).toEqual([1, []]);
 });
 
-test("TR-114 however frames and a closing cross, each frame arrives once and the stream holds", () => {
+test("TR-114 however frames and a closing cross, each frame arrives once and the stream holds", async () => {
   const step = fc.oneof(
     { weight: 1, arbitrary: fc.record({ from: fc.constantFrom<Side>(0, 1) }) },
     { weight: 2, arbitrary: fc.record({ ms: fc.constantFrom(500, 10_000, 25_000) }) },
     { weight: 8, arbitrary: fc.record({ choice: fc.nat(5) }) },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 80, maxLength: 200 }), (steps) => {
       const link = new Link();
       const sent: [bigint[], bigint[]] = [[], []];

@@ -18,7 +18,9 @@ async function portOf(server: Server): Promise<number> {
 
 function serve(answer: (stream: ServerHttp2Stream) => unknown): Promise<number> {
   const server = createSecureServer(tls);
-  return portOf(server.on("stream", (stream) => void answer(stream.on("error", () => undefined).resume())));
+  return portOf(
+    server.on("stream", (stream: ServerHttp2Stream) => void answer(stream.on("error", () => undefined).resume())),
+  );
 }
 
 function dial(port: number, more: Partial<ClientOptions> = {}): ReturnType<typeof GrpcClient.connect> {

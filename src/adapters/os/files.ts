@@ -161,7 +161,7 @@ export function removeFile(path: string): void {
   }
 }
 
-/** The error of `rmSync` in Node 24 does not say that the disk is read-only. */
+/** The error of `rmSync` does not say that the disk is read-only. */
 function unlinkIfThere(path: string): void {
   if (lstatSync(path, { throwIfNoEntry: false }) !== undefined) unlinkSync(path);
 }

@@ -1,8 +1,7 @@
 /** Tunes V8's garbage collector for a server. */
 import { setFlagsFromString } from "node:v8";
 
-/** The releases of V8, those of Node 24 to 26, that are known to have the flag; others complain of it on stderr. */
-const firstV8 = 13;
+/** The last V8, that of Node 26, that is known to have the flag; one without it would complain on stderr. */
 const lastV8 = 14;
 
 /**
@@ -12,7 +11,7 @@ const lastV8 = 14;
  */
 export function collectForManyConnections(): void {
   const v8 = Number.parseInt(process.versions.v8, 10);
-  if (v8 >= firstV8 && v8 <= lastV8) setFlagsFromString("--external-memory-accounted-in-global-limit");
+  if (v8 <= lastV8) setFlagsFromString("--external-memory-accounted-in-global-limit");
 }
 
 /**

@@ -97,7 +97,7 @@ export async function secured(url: URL, socket: Socket, signal: AbortSignal, caP
     ...(ca !== "" && { ca, allowPartialTrustChain: true }),
   });
   try {
-    // Node 24 drops a request whose socket has unread bytes, as it has when a quick server answers the handshake.
+    // Node drops a request whose socket has unread bytes, as it has when a quick server answers the handshake.
     await once(
       secure.on("error", () => undefined),
       "secureConnect",

@@ -3,7 +3,7 @@
  * first half of SHA-256 over the table's name and all columns, each with its length before it.
  */
 import { createHash } from "node:crypto";
-import type { Value } from "./binding.ts";
+import type { Value } from "./connection.ts";
 
 /** A record whose checksum or columns are wrong. */
 export class DamagedRecord extends Error {

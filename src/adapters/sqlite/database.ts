@@ -16,7 +16,7 @@ import {
 import type { StoredJournalQuery } from "../../core/protocol/journal.ts";
 import { evidenceLimit } from "../store/stored-state.ts";
 import { forgetAtOnce } from "../store/stored-runs.ts";
-import type { Connection, Statement } from "./binding.ts";
+import type { Connection, Statement } from "./connection.ts";
 import { storeFailureOf } from "./failure.ts";
 import type { LogQuery, ScanQuery } from "../../core/protocol/copy.ts";
 import { loadLog, LogWriter, readLogHead } from "./replication-log.ts";

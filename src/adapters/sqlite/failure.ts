@@ -133,20 +133,6 @@ function refusedWrite(path: string): string | undefined {
 
 /** SQLite's primary result code; undefined for other errors. */
 function primaryCode(caught: unknown): number | undefined {
-  if (!(caught instanceof Error)) return undefined;
-  if ("errcode" in caught && typeof caught.errcode === "number") return caught.errcode & 0xff;
-  // The packaged binding leaves the number out of errors of `all`, but not SQLite's own sentence.
-  return sentences.get(caught.message);
+  const code = caught instanceof Error && "errcode" in caught ? caught.errcode : undefined;
+  return typeof code === "number" ? code & 0xff : undefined;
 }
-
-/** The texts of sqlite3_errstr. */
-const sentences: ReadonlyMap<string, number> = new Map([
-  ["database is locked", sqlite.busy],
-  ["database table is locked", sqlite.locked],
-  ["attempt to write a readonly database", sqlite.readOnly],
-  ["disk I/O error", sqlite.ioError],
-  ["database disk image is malformed", sqlite.corrupt],
-  ["database or disk is full", sqlite.full],
-  ["unable to open database file", sqlite.cannotOpen],
-  ["file is not a database", sqlite.notDatabase],
-]);

@@ -10,7 +10,7 @@ import { fromHex } from "../../core/kernel/hex.ts";
 import { idBytes, rowIdOf } from "../../core/kernel/id.ts";
 import type { FleetCopyHead, FleetCopyWrite, SavedFleetCopy } from "../../core/protocol/fleet.ts";
 import { trustBeacon } from "../../core/wire/datagram.ts";
-import type { Connection, Statement, Value } from "./binding.ts";
+import type { Connection, Statement, Value } from "./connection.ts";
 import { Columns, DamagedRecord, withChecksum } from "./columns.ts";
 import type { PlainFleetCopy, PlainFleetCopyWrite, PlainFleetHead } from "./messages.ts";
 import { queries, type statements } from "./schema.ts";

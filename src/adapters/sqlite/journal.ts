@@ -14,7 +14,7 @@ import {
 } from "../../core/protocol/journal.ts";
 import { keptEntryLayout, keptEntrySpans, keptNumber, keptRecordOf } from "../../core/protocol/kept-journals.ts";
 import { journalPage } from "../store/stored-journal.ts";
-import type { Connection } from "./binding.ts";
+import type { Connection } from "./connection.ts";
 
 /** A row, as the table's types and constraints guarantee it. */
 interface Found {

@@ -9,7 +9,7 @@ import {
   type UnusedNamesPage,
   type UnusedNamesQuery,
 } from "../../core/protocol/last-names.ts";
-import type { Connection } from "./binding.ts";
+import type { Connection } from "./connection.ts";
 import { DamagedRecord } from "./columns.ts";
 import { readSetting } from "./records.ts";
 import { isKeyBeginning } from "../../core/fleet-model/record.ts";

@@ -11,7 +11,7 @@ import { DirectReader } from "../os/direct-reader.ts";
 import { chunksOf } from "../os/file-chunks.ts";
 import { secretFileMode } from "../os/files.ts";
 import { Refused } from "../os/refused.ts";
-import type { Connection } from "./binding.ts";
+import type { Connection } from "./connection.ts";
 import type { Freezing } from "./messages.ts";
 
 /** SQLite's default. */

@@ -7,8 +7,9 @@
  */
 import { closeSync, fsyncSync, linkSync, openSync, readdirSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 import { done, refused, type Outcome } from "../../core/kernel/refusal.ts";
-import type { Connect, Connection } from "./binding.ts";
+import type { Connection } from "./connection.ts";
 import { damagedRefusal, foreignRefusal, newerRefusal, openRefusal } from "./failure.ts";
 import { applicationId, loggedVersion, logTable, schemaVersion, tables, tablesOfLayout } from "./schema.ts";
 
@@ -21,15 +22,15 @@ const pageBytes = 4_096;
  * The database at the path, locked for this process, its integrity checked. `busyMs`: how long to wait for the lock.
  * Refused with DATABASE_BUSY, DATABASE_DAMAGED, DATABASE_FOREIGN, DATABASE_NEWER and the storage codes.
  */
-export function openDatabase(connect: Connect, path: string, busyMs: number): Outcome<Connection> {
+export function openDatabase(path: string, busyMs: number): Outcome<Connection> {
   let connection: Connection | undefined;
   try {
     const size = statSync(path, { throwIfNoEntry: false })?.size;
     if (size === undefined) {
       if (isThere(`${path}-wal`)) return refused(damagedRefusal(path, "its journal is there, the file itself is not"));
-      createDatabase(connect, path);
+      createDatabase(path);
     } else if (size < pageBytes) return refused(damagedRefusal(path, `the file has ${size} bytes`));
-    connection = connect(path);
+    connection = new DatabaseSync(path);
     lock(connection, busyMs);
     const checked = check(connection, path);
     if (!checked.ok) connection.close();
@@ -100,12 +101,12 @@ function migrate(connection: Connection, older: number): void {
 }
 
 /** Creates the file under a temporary name, then links it; another process may do the same meanwhile. */
-function createDatabase(connect: Connect, path: string): void {
+function createDatabase(path: string): void {
   const fresh = `${path}.new-${process.pid}`;
   removeFresh(fresh);
   try {
     closeSync(openSync(fresh, "wx", ownerOnly));
-    const connection = connect(fresh);
+    const connection = new DatabaseSync(fresh);
     try {
       connection.exec(`PRAGMA page_size = ${pageBytes}`);
       connection.exec("PRAGMA synchronous = FULL");

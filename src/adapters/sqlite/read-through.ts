@@ -4,7 +4,7 @@
  */
 import { copiedTables } from "../../core/protocol/copy.ts";
 import { entriesAfter, entryOf } from "../../core/protocol/journal-chain.ts";
-import type { Connection } from "./binding.ts";
+import type { Connection } from "./connection.ts";
 import { readFleetCopies } from "./fleet-copies.ts";
 import { loadJournal } from "./journal.ts";
 import type { ReadThrough } from "./messages.ts";

@@ -24,7 +24,7 @@ import type { SignedRow } from "../../core/roster/row.ts";
 import { decodeEnvoy, encodeEnvoy } from "../../core/wire/envoy-record.ts";
 import { judgedTexts, trustProfile, trustRow } from "../../core/wire/rows.ts";
 import type { Verifier } from "../../core/wire/signatures.ts";
-import type { Value } from "./binding.ts";
+import type { Value } from "./connection.ts";
 import type {
   PlainEnvoy,
   PlainEvidence,

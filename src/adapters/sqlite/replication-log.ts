@@ -5,7 +5,7 @@
  */
 import { loggedBytes, logPageBytes, type LogEntry, type LogQuery, type Position } from "../../core/protocol/copy.ts";
 import type { SavedState, Write } from "../../core/protocol/durable.ts";
-import type { Connection, Statement } from "./binding.ts";
+import type { Connection, Statement } from "./connection.ts";
 import { layoutOf } from "./open.ts";
 import { loggedVersion, logTable } from "./schema.ts";
 

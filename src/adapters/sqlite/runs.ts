@@ -4,7 +4,7 @@ import { envoyIdOf, idBytes } from "../../core/kernel/id.ts";
 import { decodeRun, statuses } from "../../core/fleet-model/run-codec.ts";
 import { runPageMax, type StoredRun, type LoadPage, type StoredRunQuery } from "../../core/protocol/durable.ts";
 import { runPage } from "../store/stored-runs.ts";
-import type { Connection, Value } from "./binding.ts";
+import type { Connection, Value } from "./connection.ts";
 import { DamagedRecord } from "./columns.ts";
 import { readRun } from "./records.ts";
 import { lastNamesIn } from "../../core/protocol/last-names.ts";

@@ -7,7 +7,7 @@ import type { LoadPage } from "../../core/protocol/durable.ts";
 import type { Verifier } from "../../core/wire/signatures.ts";
 import { savedWrites } from "../store/stored-scan.ts";
 import { evidenceLimit } from "../store/stored-state.ts";
-import type { Connection } from "./binding.ts";
+import type { Connection } from "./connection.ts";
 import { DamagedRecord } from "./columns.ts";
 import { loadJournal } from "./journal.ts";
 import type { ScannedRecords, StoredRecords } from "./messages.ts";

@@ -56,23 +56,19 @@ export const tablesOfLayout: ReadonlyMap<number, number> = new Map([
   [5, 14],
 ]);
 
-/**
- * Free text is written and read as bytes, because the packaged binding cuts text at a zero character. `coalesce` is
- * needed because Node 22 and the first releases of 24 bind empty bytes from another thread as NULL.
- */
-const text = "CAST(coalesce(?, '') AS TEXT)";
-const bytes = "coalesce(?, x'')";
+/** Free text is written and read as bytes, so that a zero character cuts nothing off. */
+const text = "CAST(? AS TEXT)";
 
 /**
  * Each statement writes one record, and overwrites an existing one where the rules of `Write` say so. Placeholders have
  * no numbers: some releases of Node treat numbers as names.
  */
 export const statements = {
-  row: `INSERT INTO log_row (id, payload, signature, judged, checksum) VALUES (?, ${bytes}, ?, ?, ?)
+  row: `INSERT INTO log_row (id, payload, signature, judged, checksum) VALUES (?, ?, ?, ?, ?)
     ON CONFLICT (id) DO UPDATE SET payload = excluded.payload, signature = excluded.signature,
     judged = excluded.judged, checksum = excluded.checksum`,
   profile: `INSERT INTO profile (origin, genesis, term, incarnation, seq, hash, payload, signature, checksum)
-    VALUES (?, ?, ?, ?, ?, ?, ${bytes}, ?, ?)
+    VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)
     ON CONFLICT (origin) DO UPDATE SET genesis = excluded.genesis, term = excluded.term,
     incarnation = excluded.incarnation, seq = excluded.seq, hash = excluded.hash, payload = excluded.payload,
     signature = excluded.signature, checksum = excluded.checksum
@@ -95,9 +91,9 @@ export const statements = {
     WHERE (excluded.incarnation, excluded.number) > (high_water.incarnation, high_water.number)`,
   setting: `INSERT INTO setting (name, value, checksum) VALUES (${text}, ${text}, ?)
     ON CONFLICT (name) DO UPDATE SET value = excluded.value, checksum = excluded.checksum`,
-  envoy: `INSERT INTO envoy (key, payload, checksum) VALUES (?, ${bytes}, ?)
+  envoy: `INSERT INTO envoy (key, payload, checksum) VALUES (?, ?, ?)
     ON CONFLICT (key) DO UPDATE SET payload = excluded.payload, checksum = excluded.checksum`,
-  health: `INSERT INTO health (key, payload, checksum) VALUES (?, ${bytes}, ?)
+  health: `INSERT INTO health (key, payload, checksum) VALUES (?, ?, ?)
     ON CONFLICT (key) DO UPDATE SET payload = excluded.payload, checksum = excluded.checksum`,
   presence: `INSERT INTO presence (key, seen_ms, cadence_ms, marks, checksum) VALUES (?, ?, ?, ?, ?)
     ON CONFLICT (key) DO UPDATE SET seen_ms = excluded.seen_ms, cadence_ms = excluded.cadence_ms,
@@ -107,13 +103,13 @@ export const statements = {
   dropPresence: "DELETE FROM presence WHERE key = ?",
   dropSetting: "DELETE FROM setting WHERE name = ?",
   run: `INSERT INTO run (envoy, number, started_ms, held_ms, status, payload, checksum)
-    VALUES (?, ?, ?, ?, ?, ${bytes}, ?)
+    VALUES (?, ?, ?, ?, ?, ?, ?)
     ON CONFLICT (envoy, number) DO UPDATE SET started_ms = excluded.started_ms, held_ms = excluded.held_ms,
     status = excluded.status, payload = excluded.payload, checksum = excluded.checksum`,
   dropRuns: `DELETE FROM run WHERE envoy = ? AND number <=
     (SELECT number FROM run WHERE envoy = ? ORDER BY number DESC LIMIT 1 OFFSET ?)`,
   forgetRuns: `DELETE FROM run WHERE held_ms < ? AND position IN (SELECT position FROM run ORDER BY position LIMIT ?)`,
-  policy: `INSERT INTO policy (digest, payload, checksum) VALUES (?, ${bytes}, ?)
+  policy: `INSERT INTO policy (digest, payload, checksum) VALUES (?, ?, ?)
     ON CONFLICT (digest) DO UPDATE SET payload = excluded.payload, checksum = excluded.checksum`,
   dropPolicy: "DELETE FROM policy WHERE digest = ?",
   evidence: `INSERT INTO evidence (about, wall_ms, text, checksum) VALUES (?, ?, ${text}, ?)`,

@@ -5,7 +5,7 @@
  */
 import type { RemovalPage } from "../../core/fleet-model/removal-page.ts";
 import { pageSlotOf, storedPage } from "../../core/protocol/removals.ts";
-import type { Connection } from "./binding.ts";
+import type { Connection } from "./connection.ts";
 import { Columns } from "./columns.ts";
 import type { PlainSetting, StoredRecords } from "./messages.ts";
 import { readSetting } from "./records.ts";

@@ -15,7 +15,6 @@ import type { StorePort } from "../../core/driver/ports.ts";
 import type { LoadPage, LoadQuery, SavedState, StoreFailure, Write } from "../../core/protocol/durable.ts";
 import { scanPage } from "./scan.ts";
 import type { Verifier } from "../../core/wire/signatures.ts";
-import { hasBuiltIn } from "./binding.ts";
 import { openRefusal } from "./failure.ts";
 import type { StoreResponse, CommitFailure, StoreRequest, WorkerOptions, Freezing, TallyOptions } from "./messages.ts";
 import { LiveCopy } from "./live-copy.ts";
@@ -134,10 +133,8 @@ function lastResponse(thread: Worker): Promise<StoreResponse | null> {
   });
 }
 
-/** Node 22 warns that its SQLite is experimental; operators can do nothing about it. */
 function startCompiled(url: URL, start: WorkerOptions): Worker {
-  const execArgv = hasBuiltIn(process.versions.node) ? ["--disable-warning=ExperimentalWarning"] : [];
-  return new Worker(url, { workerData: start, execArgv });
+  return new Worker(url, { workerData: start, execArgv: [] });
 }
 
 /** The thread's program lies beside this one, compiled or not; a single file carries it inside. */

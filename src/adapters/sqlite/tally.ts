@@ -13,7 +13,7 @@ import { createHash } from "node:crypto";
 import { closeSync, constants, fdatasyncSync, openSync, writeSync } from "node:fs";
 import { loadFile, secretFileMode } from "../os/files.ts";
 import type { Tallied } from "../store/lost-writes.ts";
-import type { Connection } from "./binding.ts";
+import type { Connection } from "./connection.ts";
 import type { PlainWrite, TallyOptions } from "./messages.ts";
 import { readSetting } from "./records.ts";
 import { readLogHead } from "./replication-log.ts";

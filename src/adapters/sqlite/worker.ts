@@ -6,7 +6,6 @@
 import { getPriority, setPriority } from "node:os";
 import { parentPort, receiveMessageOnPort, workerData } from "node:worker_threads";
 import { assertNever, required } from "../../core/kernel/assert.ts";
-import { loadBinding } from "./binding.ts";
 import { Database } from "./database.ts";
 import { openRefusal } from "./failure.ts";
 import type { StoreResponse, PlainWrite, StoreRequest, WorkerOptions } from "./messages.ts";
@@ -20,10 +19,10 @@ const pacedPriority = 10;
 
 const port = required(parentPort, "the store worker runs outside a worker thread");
 
-async function run({ path, busyMs, isCheck, reading, tally }: WorkerOptions): Promise<void> {
+function run({ path, busyMs, isCheck, reading, tally }: WorkerOptions): void {
   // Only Linux gives each thread a priority of its own.
   if (reading?.isPaced === true && process.platform === "linux") setPriority(Math.max(getPriority(), pacedPriority));
-  const opened = openDatabase(await loadBinding(), path, busyMs);
+  const opened = openDatabase(path, busyMs);
   if (!opened.ok) return send({ type: "refused", refusal: opened.refusal });
   let database: Database;
   try {
@@ -104,8 +103,8 @@ function nextWaiting(): StoreRequest | undefined {
 }
 
 /** The buffers in `moved` go to the other thread without a copy. */
-function send(response: StoreResponse, moved: readonly ArrayBuffer[] = []): void {
+function send(response: StoreResponse, moved: ArrayBuffer[] = []): void {
   port.postMessage(response, moved);
 }
 
-await run(workerData as WorkerOptions);
+run(workerData as WorkerOptions);

@@ -30,7 +30,7 @@ export function sorted<T>(items: Iterable<T>, compare: Compare<T>): T[] {
 }
 
 /**
- * `{ ...base, ...more }` for objects that are read often. Node 20 gives each object that begins with a spread and gains
+ * `{ ...base, ...more }` for objects that are read often. V8 may give each object that begins with a spread and gains
  * fields a hidden class of its own, which slows down all code that reads it.
  */
 export function extended<Base extends object, const More extends object>(base: Base, more: More): Base & More {

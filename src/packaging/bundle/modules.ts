@@ -22,7 +22,7 @@ export const modules: Part = {
         copyFileSync(path, target);
         continue;
       }
-      const options = { tsconfig: false, sourcemap: true, target: "es2023", typescript };
+      const options = { tsconfig: false, sourcemap: true, target: "node26", typescript };
       const { code, map, errors } = transformSync(path, readFileSync(path, "utf8"), options);
       if (errors.length > 0) throw new Error(errors.map(({ message }) => message).join("\n"));
       writeFileSync(target, `${code}//# sourceMappingURL=${basename(mapFile)}\n`);

@@ -1,33 +1,28 @@
 /**
- * Runs the tests of the store, `npm start -- --once` and some simulations on the oldest and a recent release of each
- * line of Node that `engines` in package.json promises. SQLite comes with Node, so the first two differ from release to
- * release. The simulations must not: they have to pass with the fingerprints that the pinned Node 24 gives them.
+ * Runs the tests of the store, `npm start -- --once` and some simulations on the oldest Node that `engines` in
+ * package.json allows, and on the one that the packages carry. SQLite comes with Node, so the first two differ from
+ * release to release. The simulations must not: they have to pass with the fingerprints that the running Node gives them.
  *
- *   npm run test:nodes                   all of them but the one that runs this, which the other tests try
- *   npm run test:nodes -- --ends         the oldest and the newest of them
- *   npm run test:nodes -- 22.13.0 ...    these
+ *   npm run test:nodes                   these two, unless one runs this, and so the other tests
+ *   npm run test:nodes -- 26.4.0 ...     the named releases, as before a pin is moved
  *
- * The releases are pinned, so that a commit that passed goes on passing. To move a pin, try the new release as an
- * argument first. Releases are kept in .build/nodes.
+ * Releases are kept in .build/nodes.
  */
-import { delimiter, join, resolve } from "node:path";
+import { delimiter, dirname, join, resolve } from "node:path";
 import { cached, runTool } from "../build.ts";
-import { nodeVersion, pinnedNodeFolder } from "../pinned.ts";
+import { nodeVersion } from "../pinned.ts";
 import { outcomeOf, runSteps, vitest, type Outcome } from "./steps.ts";
 
-/** The lines 21, 23 and 25 had no long-term support, and are not tried. */
-const pinned = ["20.19.0", "20.20.2", "22.13.0", "22.24.0", "24.0.0", nodeVersion, "26.0.0", "26.15.1"];
+const pinned = ["26.0.0", nodeVersion];
 /** Holds the binary of one release for this machine, and runs nothing when it is installed. */
 const packageName = `node-${process.platform}-${process.arch}`;
 const folder = resolve(".build", "nodes");
 const storeTests = ["run", "--project=fast", "test/unit/adapters/store", "test/contract/store"];
 const simulated = ["scenarios/admission", "scenarios/freezes", "scenarios/gossip/bridge.yaml"];
 
-const named = process.argv
-  .slice(2)
-  .flatMap((word) => (word === "--ends" ? pinned.toSpliced(1, pinned.length - 2) : word));
+const named = process.argv.slice(2);
 const versions = named.length > 0 ? named : pinned.filter((version) => version !== process.versions.node);
-const expected = await playOn(pinnedNodeFolder(resolve(".build", "downloads")));
+const expected = await playOn(dirname(process.execPath));
 const steps = versions.map((version) => {
   const bin = fetchRelease(version);
   return { name: version, run: () => tryOn(bin) };
@@ -57,7 +52,7 @@ async function tryOn(bin: string): Promise<Outcome> {
   if (expected.code !== 0) return expected;
   const played = await playOn(bin);
   if (played.code !== 0 || played.output === expected.output) return played;
-  return { code: 1, output: `Node ${nodeVersion} played:\n${expected.output}\nThis one played:\n${played.output}` };
+  return { code: 1, output: `Node ${process.version} played:\n${expected.output}\nThis one played:\n${played.output}` };
 }
 
 /** If all runs pass, the output is their fingerprints. */

@@ -2,32 +2,22 @@
  * What all programs begin with: a checkout is made ready first, an installed package is. Then this process becomes the
  * program.
  */
+import "./require-node.mjs";
 import module from "node:module";
 import { fileURLToPath } from "node:url";
 
 // An import would load all that node:fs otherwise loads on demand.
-const { existsSync, readFileSync } = module.createRequire(import.meta.url)("node:fs");
+const { existsSync } = process.getBuiltinModule("node:fs");
 const top = new URL("../../../", import.meta.url);
 const parentPollMs = 200;
 
 /** `main` is a file below .build/run, and `targets` are what .ci/ready.mjs builds for it. */
 export async function run(main, targets) {
-  requireNode();
   const ready = new URL(".ci/ready.mjs", top);
   if (existsSync(ready)) await (await import(ready.href)).ready(targets);
   if (process.env.npm_lifecycle_event === "npx") endWithParent();
-  // From Node 22.1 on; the older ones compile at every start.
-  module.enableCompileCache?.(fileURLToPath(new URL(".build/compiled", top)));
+  module.enableCompileCache(fileURLToPath(new URL(".build/compiled", top)));
   await import(new URL(`.build/run/${main}`, top).href);
-}
-
-/** npm only warns of a Node outside of `engines`. Before 20.16, in 21 and before 22.3 the programs would crash. */
-function requireNode() {
-  if ("getBuiltinModule" in process) return;
-  const { engines } = JSON.parse(readFileSync(new URL("package.json", top), "utf8"));
-  const message = `This program does not run on Node ${process.versions.node}; install one of ${engines.node}.`;
-  process.stderr.write(`NODE_UNSUPPORTED: ${message}\n`);
-  process.exit(1);
 }
 
 /**

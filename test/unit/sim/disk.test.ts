@@ -1,12 +1,12 @@
 /** The simulated disk and the store over it, when power goes. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DiskStore } from "../../../sim/world/disk-store.ts";
 import { emptyDisk, settingSharer, SimDisk } from "../../../sim/world/disk.ts";
 import { evidenceIn, evidenceWrite, settingWrite } from "../../support/durable-writes.ts";
 
-test("ST-3 T51 a crash at any moment keeps what was told and a prefix of the rest, batch by batch", () => {
-  fc.assert(
+test("ST-3 T51 a crash at any moment keeps what was told and a prefix of the rest, batch by batch", async () => {
+  await fc.assert(
     fc.property(fc.nat(12), fc.nat(6), fc.nat(12), fc.boolean(), (commits, syncs, survivors, failsToSync) => {
       const disk = new SimDisk();
       const { store, run } = storeOn(disk);

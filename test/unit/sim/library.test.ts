@@ -1,7 +1,7 @@
 /** The simulator as a library. test/released/library.ts tries the installed package and its page of the manual. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Scenario } from "../../../sim/library/gen/schemas.ts";
 import { fuzz, loadScenario, plantBug, play, scenarios, scenarioText, start } from "../../../sim/library/main.ts";
@@ -109,10 +109,12 @@ test("a file keeps its folder of stacks, which must not change during a run", ()
   expect(() => sim.inject({ fault: "restart", bolt: "b1" })).toThrow(/^CALL_INVALID: The folder .* has changed/u);
 });
 
-test("the arbitrary shrinks to a valid scenario with little more than the property needs", () => {
+test("the arbitrary shrinks to a valid scenario with little more than the property needs", async () => {
   const faultsOf = ({ steps }: Scenario): string[] => steps.flatMap((one) => ("fault" in one ? one.fault : []));
   const property = fc.property(scenarios(fc, { about: "fleet" }), (one) => !faultsOf(one).includes("isolate"));
-  const { counterexample } = fc.check(property, { seed: 1 });
+  let counterexample = null as [Scenario] | null;
+  const keeps: fc.Plugin<[Scenario]> = () => ({ onAllRunsComplete: (run) => void ({ counterexample } = run) });
+  await expect(fc.assert(property, { seed: 1, plugins: [keeps] })).rejects.toThrow("Property failed");
   expect(counterexample?.map(faultsOf)).toEqual([["isolate"]]);
   expect(counterexample?.map(scenarioText).join()).toContain("do: repair");
 });

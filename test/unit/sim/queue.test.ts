@@ -1,12 +1,12 @@
 /** The order in which events come, over seconds and within one moment. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { EventQueue } from "../../../sim/loop/queue.ts";
 
-test("SM-2 events come by their moment, and of one moment in the order in which they were scheduled", () => {
+test("SM-2 events come by their moment, and of one moment in the order in which they were scheduled", async () => {
   const spanUs = fc.oneof(fc.nat({ max: 3 }), fc.nat({ max: 2_500_000 }), fc.nat({ max: 90_000_000_000 }));
   const steps = fc.array(fc.record({ spans: fc.array(spanUs, { maxLength: 5 }), takes: fc.nat({ max: 4 }) }));
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (rounds) => {
       const queue = new EventQueue();
       let waiting: { readonly atUs: number; readonly number: number }[] = [];

@@ -13,19 +13,17 @@ import { familyMembers } from "../../../core/policy/families.ts";
 /** How long a busy server tells machines to wait before they try the download again, in seconds. */
 export const retryAfterS = 10;
 
-/** A condition on the version a.b of Node. It matches `engines` in package.json, which a test checks. */
-const supported = "a >= 24 || (a === 22 && b >= 13) || (a === 20 && b >= 19)";
-/** Also versions on which the agent starts but is not tested. They are accepted when no bundled agent can be used. */
-const tolerated = `${supported} || a === 23 || (a === 22 && b >= 3)`;
+/** As in `engines` of package.json, which a test checks. */
+const oldestNode = 26;
 
 /** Chooses between the agent that runs on the machine's Node and the bundled one, which contains its own Node. */
-const choosing = `# Prints the path of a Node whose version a.b meets the condition $1, or fails with the reason.
+const choosing = `# Prints the path of a Node that is new enough, or fails with the reason.
 find_node() {
-  wanted="20.19, 22.13, 24 or a later release of those"
+  wanted="${oldestNode} or later"
   advice="install the package nodejs, version $wanted, and have its folder first in PATH"
   found=$(command -v node) || fail "node is not in PATH; $advice"
   hold "$(absolute "$found")" "$advice"
-  node -e "const [a, b] = process.versions.node.split('.').map(Number); process.exit($1 ? 0 : 1)" 2>/dev/null ||
+  node -e "process.exit(parseInt(process.versions.node) >= ${oldestNode} ? 0 : 1)" 2>/dev/null ||
     fail "node $wanted is needed; this is $(node --version)"
   # What is found may be a script that starts another one.
   hold "$(node -p process.execPath 2>/dev/null)" "$advice"
@@ -41,12 +39,7 @@ choose_agent() {
   # An agent that needed no Node does not come to depend on one.
   if [ "$runtime" = auto ] && [ -f "$prefix/current/vigo" ] && offers "$kind"; then runtime=bundled; fi
   node=
-  fits='${tolerated}'
-  if [ "$runtime" = auto ] && offers "$kind"; then fits='${supported}'; fi
-  if [ "$runtime" != bundled ] && node=$(find_node "$fits" 2>&1); then
-    if [ "$runtime" = auto ] && offers "$kind" && "$node" --version | grep -q '^v20[.]'; then
-      echo "bootstrap: Node 20 is past its end of life; --runtime bundled installs an agent with its own Node" >&2
-    fi
+  if [ "$runtime" != bundled ] && node=$(find_node 2>&1); then
     offers script
     main=app/src/agent/main.js
   elif [ "$runtime" != node ] && offers "$kind"; then
@@ -118,6 +111,17 @@ is_announced() {
 starts() {
   \${node:+"$node"} "$1/$main" --version >/dev/null
 }
+# Node needs this library, which minimal systems lack. If it cannot be installed, the start says so.
+install_libatomic() {
+  ldd "$1" 2>/dev/null | grep -q 'libatomic.*not found' || return 0
+  echo "bootstrap: installing libatomic, which the agent needs" >&2
+  if command -v apt-get >/dev/null; then
+    apt-get -qq update || true
+    DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=300 install libatomic1 || true
+  else
+    dnf -qy install libatomic || true
+  fi </dev/null >&2
+}
 # Renamed first, so that no half of a release stays under its digest.
 discard() {
   [ -e "$1" ] || return 0
@@ -138,8 +142,9 @@ fetch_release() {
   trap 'rm -rf "$work"' EXIT
   mkdir "$work/release"
   tar -xzf "$part" -C "$work/release" || fail "the agent cannot be unpacked; see: df -h $prefix"
-  advice="without Node (--runtime node) it needs glibc 2.28, libstdc++ and a --prefix that is not mounted noexec"
+  advice="without Node (--runtime node) it needs glibc 2.28, libstdc++, libatomic and a --prefix that is not mounted noexec"
   [ -z "$node" ] || advice="install another release of Node, or do without it: --runtime bundled"
+  [ -n "$node" ] || install_libatomic "$work/release/$main"
   starts "$work/release" || fail "the agent does not start here; $advice"
   find "$work/release" -type f -exec sync {} +
   discard "$release"

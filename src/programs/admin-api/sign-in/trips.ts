@@ -33,7 +33,10 @@ export class Trips {
     const draw = (): string => randomBytes(32).toString("base64url");
     const trip: Trip = { aim, callback, beganMs, state: draw(), nonce: draw(), verifier: draw() };
     const sealed = Buffer.from(wrap(this.#key, trip.state, Buffer.from(JSON.stringify(trip)))).toString("base64url");
-    return { trip, cookie: stringifySetCookie(cookieName(trip.state), sealed, { ...cookieTraits, maxAge: tripS }) };
+    return {
+      trip,
+      cookie: stringifySetCookie({ name: cookieName(trip.state), value: sealed, ...cookieTraits, maxAge: tripS }),
+    };
   }
 
   /** The trip of this state among the browser's cookies, and a cookie that deletes it. Throws `Refused`. */
@@ -43,7 +46,7 @@ export class Trips {
     const trip = bytes === undefined ? null : (JSON.parse(Buffer.from(bytes).toString()) as Trip);
     if (trip === null || nowMs - trip.beganMs > 1_000 * tripS)
       throw signInRefused("its state is not one that this browser got here in the last ten minutes", "sign in again");
-    return { trip, cookie: stringifySetCookie(cookieName(state), "", { ...cookieTraits, maxAge: 0 }) };
+    return { trip, cookie: stringifySetCookie({ name: cookieName(state), value: "", ...cookieTraits, maxAge: 0 }) };
   }
 }
 

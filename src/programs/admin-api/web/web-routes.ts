@@ -194,7 +194,7 @@ function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, recor
     const keptS = (2 * webSessionLimits.longestMs) / 1_000;
     void reply.header(
       "set-cookie",
-      stringifySetCookie(sessions.cookieName, secret, { ...cookieTraits, maxAge: keptS }),
+      stringifySetCookie({ name: sessions.cookieName, value: secret, ...cookieTraits, maxAge: keptS }),
     );
     return reply.send({ answer: "signed-in" });
   });
@@ -218,7 +218,10 @@ function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, recor
     const caller = secret === null ? null : sessions.use(secret, request.ip);
     if (caller !== null) await record({ verb: "sign-out", actor: caller.actor, input: [] }, "");
     if (secret !== null) sessions.signOut(secret);
-    void reply.header("set-cookie", stringifySetCookie(sessions.cookieName, "", { ...cookieTraits, maxAge: 0 }));
+    void reply.header(
+      "set-cookie",
+      stringifySetCookie({ name: sessions.cookieName, value: "", ...cookieTraits, maxAge: 0 }),
+    );
     return reply.send({ answer: "signed-out" });
   });
 }

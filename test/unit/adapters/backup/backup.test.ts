@@ -11,7 +11,7 @@ import { collect } from "../../../../src/adapters/backup/collect.ts";
 import { Passphrase } from "../../../../src/adapters/backup/encryption.ts";
 import { requireRestored, swapIn } from "../../../../src/adapters/backup/swap.ts";
 import { unpack } from "../../../../src/adapters/backup/unpack.ts";
-import { loadBinding } from "../../../../src/adapters/sqlite/binding.ts";
+import { DatabaseSync } from "node:sqlite";
 import { freezeFile } from "../../../../src/adapters/sqlite/live-copy.ts";
 import { startAwaits } from "../../../../src/core/copy/refusals.ts";
 import { backupOf } from "../../../../src/programs/server/backup.ts";
@@ -51,7 +51,7 @@ test("an archive has the state and TLS files from elsewhere, and nothing tempora
 
 test("BK-2 a frozen file stands still under commits that would be checkpointed, and moves on afterwards", async () => {
   const path = join(tempFolder(), "db");
-  const connection = (await loadBinding())(path);
+  const connection = new DatabaseSync(path);
   onTestFinished(() => connection.close());
   connection.exec("PRAGMA journal_mode = WAL; CREATE TABLE t (b BLOB)");
   const sizes = (["with-log", "thawed"] as const).map((freezing) => {
@@ -68,7 +68,7 @@ test("BK-2 a copy has the commits before it, keeps the lock, and fails when the 
   const { store, copyTo, close } = await openDatabaseAt(path);
   store.commit([{ type: "setting", name: "before", value: "1" }], () => undefined);
   await copyTo(join(folder, "copy"));
-  const other = `new (require("@photostructure/sqlite").DatabaseSync)(process.argv[1]).exec("SELECT * FROM setting")`;
+  const other = `new (require("node:sqlite").DatabaseSync)(process.argv[1]).exec("SELECT * FROM setting")`;
   expect(spawnSync(process.execPath, ["-e", other, path], { encoding: "utf8" }).stderr).toContain("locked");
   const [cut] = await Promise.all([refusalOfAsync(() => copyTo(join(folder, "cut"))), Promise.resolve().then(close)]);
   expect(cut.code).toBe("BACKUP_FAILED");

@@ -1,7 +1,7 @@
 /** `when`: what conditions mean, what a publish says about them, and what bolts and machines make of them. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { canMeet } from "../../../../src/adapters/compiler/condition-overlap.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
@@ -148,7 +148,7 @@ describe("a publish", () => {
     expect(remarksOnResources(app(crate, lines(11, 12, 13)))).toEqual([expect.stringContaining("contradicts file /a")]);
   });
 
-  test("PO-42 never calls two conditions exclusive that a machine meets together", () => {
+  test("PO-42 never calls two conditions exclusive that a machine meets together", async () => {
     const releases = ["9", "11", "12", "12.1", "012", "13", "24.04", "24.10", "unknown"];
     const operator = fc.constantFrom("==", "!=", "<", "<=", ">", ">=");
     const simple = fc.oneof(
@@ -164,7 +164,7 @@ describe("a publish", () => {
         ["true", "false"].map((due) => new Map(Object.entries(on({ release, processors, reboot_due: due })))),
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(when, when, (first, second) => {
         const meets = machines.some((one) => [first, second].every((own) => isWanted(own, (name) => one.get(name))));
         return !meets || canMeet(first, second);

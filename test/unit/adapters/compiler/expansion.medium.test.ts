@@ -1,7 +1,7 @@
 /** `each`, and variables in every field and in other variables: from a folder to what each machine gets. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { readStacksFolder } from "../../../../src/adapters/compiler/folder.ts";
 import { readStacks, type StacksReadResult } from "../../../../src/adapters/compiler/stacks.ts";
@@ -409,7 +409,7 @@ test("EX-106 a selection that another bolt has changed shows in the diff, or is 
   expect(decodePolicy(encodePolicy(forged("web1", [2])))).toBeInstanceOf(Malformed);
 });
 
-test("EX-106 lines share work and resources, yet each gets and is refused what it would be alone", () => {
+test("EX-106 lines share work and resources, yet each gets and is refused what it would be alone", async () => {
   const crate = `
 variables: {a: x, b: "{{ a }}1", m: 644, l: [p], db: {port: 1}, tag: t}
 resources:
@@ -430,7 +430,7 @@ resources:
     },
     { requiredKeys: [] },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(values, { minLength: 2, maxLength: 5 }), (all) => {
       const lines = all.map((variables, at) => `- ${JSON.stringify({ match: `h${at}`, crates: ["c"], variables })}\n`);
       const alone = lines.map((line) => read(crate, line));

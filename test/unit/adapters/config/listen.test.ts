@@ -1,6 +1,6 @@
 /** Addresses to listen on. */
 import { isIPv4, isIPv6 } from "node:net";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { collide, listenText, parseListen } from "../../../../src/adapters/config/listen.ts";
 import { isIpv4, isIpv6, isMulticastGroup } from "../../../../src/adapters/yaml/ip-address.ts";
@@ -33,7 +33,7 @@ test.each([
   expect(parseListen(text)).toBeTypeOf("string");
 });
 
-test("IP addresses are the ones that the operating system takes", () => {
+test("IP addresses are the ones that the operating system takes", async () => {
   for (const text of ["1.2.3.4", "::", "::1", "1::", "1:2:3:4:5:6:7:8", "::ffff:1.2.3.4", "1:2:3:4:5:6:1.2.3.4"]) {
     expect([text, isIpv4(text), isIpv6(text)]).toEqual([text, isIPv4(text), isIPv6(text)]);
   }
@@ -55,8 +55,8 @@ test("IP addresses are the ones that the operating system takes", () => {
   for (const text of ["01.2.3.4", "1.2.3", "1.2.3.256", "0x1.2.3.4", "1.2.3.4 "]) expect(isIpv4(text)).toBe(false);
   expect(isIPv6("fe80::1%eth0")).toBe(true);
   expect(isIpv6("fe80::1%eth0")).toBe(false);
-  fc.assert(fc.property(fc.ipV4(), (text) => isIpv4(text) && !isIpv6(text)));
-  fc.assert(fc.property(fc.ipV6(), (text) => isIpv6(text)));
+  await fc.assert(fc.property(fc.ipV4(), (text) => isIpv4(text) && !isIpv6(text)));
+  await fc.assert(fc.property(fc.ipV6(), (text) => isIpv6(text)));
   expect(isMulticastGroup("224.0.0.45")).toBe(true);
   expect(isMulticastGroup("239.255.255.255")).toBe(true);
   expect(isMulticastGroup("223.0.0.1")).toBe(false);

@@ -122,7 +122,7 @@ test("a chain that clients refuse stays a failure while changed files wait for a
 
 test("an intermediate that is too weak to be served is named", async () => {
   const { open, problems } = site({}, { options: "-sha1" });
-  // The OpenSSL of Node 24 serves such a chain. Then the check has to fail instead.
+  // Node's OpenSSL may serve such a chain. Then the check has to fail instead.
   const said = await open().then(
     () => problems().join(),
     (caught: unknown) => `failed: ${String(caught)}`,

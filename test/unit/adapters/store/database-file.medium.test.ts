@@ -11,9 +11,10 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 import { expect, test } from "vitest";
 import { Refused } from "../../../../src/adapters/os/refused.ts";
-import { loadBinding, type Connection } from "../../../../src/adapters/sqlite/binding.ts";
+import type { Connection } from "../../../../src/adapters/sqlite/connection.ts";
 import { openDatabase } from "../../../../src/adapters/sqlite/open.ts";
 import { copiedTables, type CopiedTable } from "../../../../src/core/protocol/copy.ts";
 import type { LoadPage } from "../../../../src/core/protocol/durable.ts";
@@ -36,7 +37,7 @@ import { canMount, smallDisk, tempFolder } from "../../../support/temp-folder.ts
 import { loggedVersion, schemaVersion } from "../../../../src/adapters/sqlite/schema.ts";
 
 const rows = someRows(200);
-const connect = await loadBinding();
+const connect = (path: string): Connection => new DatabaseSync(path);
 
 test("ST-8 T51 a file cut short, emptied or overwritten is refused and stays as it is", async () => {
   const sound = await madeDatabase();
@@ -216,7 +217,7 @@ test("ST-3 T51 a process killed amid commits leaves every acknowledged batch, an
 });
 
 test("ST-3 T53 transactions are synced to the disk in full, through a journal that only this process uses", () => {
-  const opened = openDatabase(connect, join(tempFolder(), "vigo.db"), 0);
+  const opened = openDatabase(join(tempFolder(), "vigo.db"), 0);
   if (!opened.ok) throw new Error(opened.refusal.message);
   const setting = (name: string): unknown =>
     Object.values(opened.value.prepare(`PRAGMA ${name}`).all()[0] as object)[0];

@@ -1,7 +1,6 @@
-/** What SQLite's numbers mean, and which binding is taken; the disks that cause them are in database-file.medium.test.ts. */
+/** What SQLite's numbers mean; the disks that cause them are in database-file.medium.test.ts. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { hasBuiltIn } from "../../../../src/adapters/sqlite/binding.ts";
 import { openRefusal, storeFailureOf } from "../../../../src/adapters/sqlite/failure.ts";
 import { canMount, smallDisk, tempFolder } from "../../../support/temp-folder.ts";
 
@@ -22,7 +21,6 @@ test("T52 T53 each kind of failure has its name, by the first byte of SQLite's n
   ]);
   for (const [number, failure] of named) expect(storeFailureOf(numbered(number), path), String(number)).toBe(failure);
   expect(storeFailureOf(new Error("no number"), path)).toBe("stopped");
-  expect(storeFailureOf(new Error("disk I/O error"), path)).toBe("fsync");
   expect(storeFailureOf(new Error("database or disk is full"), path)).toBe("full");
 });
 
@@ -44,13 +42,6 @@ test("every refusal names the file and something to do", () => {
     expect(refusal.value).toBe(path);
     expect(refusal.next).toContain("it'\\''s here");
   }
-});
-
-test("the built-in SQLite is taken from Node 22.13", () => {
-  const built = ["22.13.0", "22.20.1", "23.0.0", "24.1.0", "100.0.0"];
-  const packaged = ["20.20.2", "20.0.0", "22.12.9", "21.99.0"];
-  expect(built.map(hasBuiltIn)).toEqual(built.map(() => true));
-  expect(packaged.map(hasBuiltIn)).toEqual(packaged.map(() => false));
 });
 
 test("T52 a write that a quota refuses is a full disk, a failed fsync never is", () => {

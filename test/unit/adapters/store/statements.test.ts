@@ -1,7 +1,7 @@
 /** The SQL of the store, as each binding is given it. */
 import { expect, test } from "vitest";
 import { envoyIdOf } from "../../../../src/core/kernel/id.ts";
-import type { Connection } from "../../../../src/adapters/sqlite/binding.ts";
+import type { Connection } from "../../../../src/adapters/sqlite/connection.ts";
 import { loadRuns } from "../../../../src/adapters/sqlite/runs.ts";
 import { queries, statements } from "../../../../src/adapters/sqlite/schema.ts";
 

@@ -1,5 +1,5 @@
 /** The agent's download, against bolts whose answers the test gives, in a time of its own. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   downloadLimits,
@@ -202,7 +202,7 @@ test("FI-12 a cancel ends this download and the next at once", () => {
   expect([run.fetch(), run.fetch(), run.nowMs]).toEqual(["cancelled", "cancelled", 10_001]);
 });
 
-test("FI-10 whatever the first bolts answer and in whatever order, a sound one behind them gives the file", () => {
+test("FI-10 whatever the first bolts answer and in whatever order, a sound one behind them gives the file", async () => {
   const answers = fc.array(fc.constantFrom(sound, sound, lying, lacking, down, full), { minLength: 1, maxLength: 9 });
   const delays = fc.array(fc.integer({ min: 1, max: 9_000 }), { minLength: 1, maxLength: 7 });
   const ends = fc.property(fc.array(answers, { maxLength: 2 }), delays, (bolts, delaysMs) => {
@@ -218,5 +218,5 @@ test("FI-10 whatever the first bolts answer and in whatever order, a sound one b
     run.delayMs = () => delaysMs[count % delaysMs.length] ?? 1;
     expect(run.fetch()).toBe("whole");
   });
-  fc.assert(ends, { numRuns: 40 });
+  await fc.assert(ends, { numRuns: 40 });
 });

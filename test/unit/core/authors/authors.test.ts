@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { followLists, judgeCatalog } from "../../../../src/core/authors/judge.ts";
 import { listFault, parseList, signersOf, followsOnly } from "../../../../src/core/authors/list.ts";
@@ -69,7 +69,7 @@ test("AU-8 names count, a key stands once, and one author may be lost", () => {
     expect(parseList({ bytes: concat(firstList.bytes, encodeUtf8(more)), signatures: [] })).toBeNull();
 });
 
-test("AU-5 PO-1 with any byte changed a release gives nothing, and a signed policy has one encoding", () => {
+test("AU-5 PO-1 with any byte changed a release gives nothing, and a signed policy has one encoding", async () => {
   const policy = released(1);
   const { signing, catalog } = offerOf(policy);
   const offer = encodeSigning({ ...signing, lists: [] });
@@ -87,7 +87,7 @@ test("AU-5 PO-1 with any byte changed a release gives nothing, and a signed poli
     const read = decodePolicy(changed(whole));
     if (!(read instanceof Malformed)) expect(sha256Hex(encodePolicy(read))).toBe(sha256Hex(changed(whole)));
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test("AU-10 equal catalogs have other hashes, and a machine gets no salt but its own", () => {

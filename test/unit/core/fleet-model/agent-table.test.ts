@@ -1,5 +1,5 @@
 /** Agent tables: their changes by serial, and their bytes. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   decodeEntries,
@@ -16,9 +16,9 @@ function entry(envoy: number, serial: number): AgentEntry {
   return { key: envoy.toString(16).padStart(16, "0"), serial, agent, seenMs: serial, withinMs: envoy % 100 };
 }
 
-test("a copy that takes pages of changes at any moments ends with the table of its author", () => {
+test("a copy that takes pages of changes at any moments ends with the table of its author", async () => {
   const batches = fc.array(fc.record({ size: fc.nat(400), first: fc.nat(500), pages: fc.nat(2) }), { maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(batches, (all) => {
       let own = noAgents;
       let copy = noAgents;
@@ -47,8 +47,8 @@ test("a copy that takes pages of changes at any moments ends with the table of i
   );
 });
 
-test("any bytes give entries or a refusal", () => {
-  fc.assert(
+test("any bytes give entries or a refusal", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
       expect(() => decodeEntries(bytes)).not.toThrow();
     }),

@@ -1,5 +1,5 @@
 /** Facts as data: their alphabet, conditions on them, their index, and their pages on disk. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   encodeHosts,
@@ -37,8 +37,8 @@ import { anyCharacter } from "../../../support/any-character.ts";
 
 const usual = packFacts({ ...sampleFacts, addresses: "10.1.2.3 2001:db8::1" });
 
-test("FA-101 any text becomes a word that means nothing to a shell, to JSON or in a path", () => {
-  fc.assert(
+test("FA-101 any text becomes a word that means nothing to a shell, to JSON or in a path", async () => {
+  await fc.assert(
     fc.property(
       fc.string({ unit: anyCharacter, maxLength: 100 }),
       fc.constantFrom("", "-rf ", "../", "=", "$("),
@@ -154,7 +154,7 @@ function entry(number: number, serial: number, release: number): AgentEntry {
   return { key: envoyOf(number).slice(0, 16), serial, agent: undefined, seenMs: serial, withinMs: 0, facts };
 }
 
-test("after any changes of a table, its index, its bytes and its pages on disk have the same facts as it", () => {
+test("after any changes of a table, its index, its bytes and its pages on disk have the same facts as it", async () => {
   const fleet = FleetTree.of(Array.from({ length: 300 }, (_, at) => fleetRow({ ...rowOf(at, 1), envoy: envoyOf(at) })));
   const anyRow = rowMatcher(allEnvoys, "" as BoltId, Roster.create().routing());
   const ofAddresses = ["=10.0.0.7,10.0.0.29*", "=unknown", "!=10.9.9.9", "=10.0.0.1* release=2"];
@@ -163,7 +163,7 @@ test("after any changes of a table, its index, its bytes and its pages on disk h
     told: fc.array(fc.tuple(fc.nat(299), fc.nat(2)), { maxLength: 80, size: "max" }),
     gone: fc.option(fc.nat(15)),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 6 }), (changes) => {
       const disk = new Map<string, string>();
       let table = noAgents;

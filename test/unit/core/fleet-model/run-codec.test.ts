@@ -1,5 +1,5 @@
 /** Encoding of runs and of health. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   decodeHealth,
@@ -25,7 +25,7 @@ const run: Run = {
 };
 const health: Health = { ...noHealth, status: "converged", lastNumber: 7, fingerprint: "0f".repeat(16) };
 
-test("SK-8 later fields stand behind the others on disk and beside them in messages, unknown ones skipped", () => {
+test("SK-8 later fields stand behind the others on disk and beside them in messages, unknown ones skipped", async () => {
   const later: Run = { ...run, refusedPolicy: 300 };
   expect(decodeRun(encodeRun(later))).toEqual(later);
   const parts = encodeRunParts(later);
@@ -36,7 +36,7 @@ test("SK-8 later fields stand behind the others on disk and beside them in messa
   // On disk there is nothing but what this build has written.
   expect(decodeRun(concat(parts.run, newer))).toBeInstanceOf(Malformed);
   expect(decodeRunParts({ ...parts, more: concat(parts.more, parts.more) })).toBeInstanceOf(Malformed);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 12 }), (any) => {
       const read = decodeRun(concat(parts.run, any));
       if (!(read instanceof Malformed)) expect(encodeRun(read)).toEqual(concat(parts.run, any));
@@ -45,13 +45,13 @@ test("SK-8 later fields stand behind the others on disk and beside them in messa
   );
 });
 
-test("CV-5 runs and health come back from their bytes, and no other bytes are one", () => {
+test("CV-5 runs and health come back from their bytes, and no other bytes are one", async () => {
   for (const one of [run, { ...run, outcomes: [], error: "the disk is full" }]) {
     expect(decodeRun(encodeRun(one))).toEqual(one);
   }
   for (const one of [health, noHealth]) expect(decodeHealth(encodeHealth(one))).toEqual(one);
   expect(decodeRun(encodeRun({ ...run, number: 0 }))).toBeInstanceOf(Malformed);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 120 }), (any) => {
       const asRun = decodeRun(any);
       if (!(asRun instanceof Malformed)) expect(encodeRun(asRun)).toEqual(any);

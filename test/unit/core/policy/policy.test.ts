@@ -1,5 +1,5 @@
 /** Policies as data: which catalog a hostname gets, variables, order, and their bytes. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Malformed } from "../../../../src/core/kernel/bytes.ts";
 import { required } from "../../../../src/core/kernel/assert.ts";
@@ -49,7 +49,7 @@ function contentAt(live: LivePolicy, name: string): string {
   return first?.kind === "file" ? first.content : "";
 }
 
-test("PO-1 policies and catalogs come back from their bytes, and no other bytes are one", () => {
+test("PO-1 policies and catalogs come back from their bytes, and no other bytes are one", async () => {
   const bytes = encodePolicy(policy);
   expect(decodePolicy(bytes)).toEqual(policy);
   expect(policyDigest(bytes)).toMatch(/^[0-9a-f]{64}$/);
@@ -72,7 +72,7 @@ test("PO-1 policies and catalogs come back from their bytes, and no other bytes 
   ];
   expect(decodeCatalog(encodeCatalog(all))).toEqual(all);
   expect(decodePolicy(bytes.subarray(0, bytes.length - 1))).toBeInstanceOf(Malformed);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (any) => {
       for (const read of [decodePolicy, decodeCatalog] as const) {
         const value = read(any);
@@ -139,21 +139,21 @@ test("PO-4 dependencies come first, what is notified later, and the rest as writ
   expect(ring).toEqual({ ok: false, type: "cycle", cycle: ["file /x", "file /y", "file /x"] });
 });
 
-test("PO-1 texts of all scripts and lengths have the bytes that UTF-8 gives them, and no others are text", () => {
+test("PO-1 texts of all scripts and lengths have the bytes that UTF-8 gives them, and no others are text", async () => {
   const long = fc.tuple(fc.integer({ min: 4_090, max: 8_200 }), fc.string({ unit: anyCharacter, maxLength: 4 }));
   const texts = fc.oneof(
     fc.string({ unit: anyCharacter }),
     long.map(([length, end]) => "x".repeat(length) + end),
     long.map(([length, end]) => end + "x".repeat(length) + end),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       const bytes = new TextEncoder().encode(text);
       expect(Buffer.compare(encodeUtf8(text), bytes)).toBe(0);
       expect(decodeUtf8(bytes)).toBe(new TextDecoder("utf-8", { ignoreBOM: true }).decode(bytes));
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 12 }), (bytes) => {
       let text: string | undefined;
       try {

@@ -1,5 +1,5 @@
 /** Walks carried on by new rows, against walks of the whole set. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { required } from "../../../../src/core/kernel/assert.ts";
 import { extendWalk } from "../../../../src/core/roster/extend-walk.ts";
@@ -80,7 +80,7 @@ test("VI-19 an admission that comes late and stands before other rows costs a ne
   expect([...walked(script.rows).admitted.values()].map(({ member }) => member.name)).toEqual(["a", "d", "b", "c"]);
 });
 
-test("VI-19 a roster read after every row shows what one that got all at once shows", () => {
+test("VI-19 a roster read after every row shows what one that got all at once shows", async () => {
   const orders = grownRosters(50).chain((grown) =>
     fc.record({
       sorted: fc.constant([...grown.rows].sort(compareSignedRows)),
@@ -88,7 +88,7 @@ test("VI-19 a roster read after every row shows what one that got all at once sh
       parts: fc.integer({ min: 1, max: 5 }),
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(orders, ({ sorted, shuffled, parts }) => {
       for (const rows of [sorted, shuffled]) {
         const roster = Roster.create();

@@ -1,5 +1,5 @@
 /** What agents keep on disk, as bytes. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import { Malformed } from "../../../../src/core/kernel/bytes.ts";
@@ -55,7 +55,7 @@ test("WI-5 a place and a work come back from their bytes as they were, with and 
   for (const one of [work, empty, bare]) expect(decodeWork(encodeWork(one))).toEqual(one);
 });
 
-test("WI-6 bytes that no agent wrote are refused, and nothing throws", () => {
+test("WI-6 bytes that no agent wrote are refused, and nothing throws", async () => {
   const placeBytes = encodeEnrollment(place);
   const workBytes = encodeWork(work);
   for (let length = 0; length < placeBytes.length; length++) {
@@ -64,5 +64,7 @@ test("WI-6 bytes that no agent wrote are refused, and nothing throws", () => {
   for (let length = 0; length < workBytes.length; length++) {
     expect(decodeWork(workBytes.subarray(0, length))).toBeInstanceOf(Malformed);
   }
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), (any) => void [decodeEnrollment(any), decodeWork(any)]));
+  await fc.assert(
+    fc.property(fc.uint8Array({ maxLength: 300 }), (any) => void [decodeEnrollment(any), decodeWork(any)]),
+  );
 });

@@ -1,5 +1,5 @@
 /** Enrollment tokens as text. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { RowId } from "../../../../src/core/kernel/id.ts";
 import { signEnrollmentToken } from "../../../../src/core/wire/statements.ts";
@@ -33,7 +33,7 @@ test("WI-8 a token comes back from its text, also with white space in it", () =>
   expect(text).toMatch(/^vigot1-[A-Za-z0-9_-]+$/u);
 });
 
-test("WI-102 T5 what looks wrong is said, and the text is not repeated", () => {
+test("WI-102 T5 what looks wrong is said, and the text is not repeated", async () => {
   expect(why("")).toContain("empty");
   expect(why(text.replace("vigot1-", "vigo1-"))).toContain("does not begin with vigot1-");
   expect(why(text.replace("vigot1-", "vigot9-"))).toContain("another version");
@@ -41,7 +41,7 @@ test("WI-102 T5 what looks wrong is said, and the text is not repeated", () => {
   expect(why(cut)).toContain("checksum");
   expect(why(`${text.slice(0, 40)}${text[40] === "A" ? "B" : "A"}${text.slice(41)}`)).toContain("checksum");
   expect(why(`vigot1-${"A".repeat(20_000)}`)).toContain("far too long");
-  fc.assert(fc.property(fc.string({ maxLength: 200 }), (any) => why(any) !== "read"));
+  await fc.assert(fc.property(fc.string({ maxLength: 200 }), (any) => why(any) !== "read"));
 });
 
 test("WI-8 T30 a token that its issuer did not sign makes no token, whatever the checksum says", () => {

@@ -1,5 +1,5 @@
 /** The versions that `policy.keep` keeps beyond those of the database. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { encodePolicy } from "../../../../../src/core/policy/codec.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../../src/core/protocol/admin.ts";
@@ -175,9 +175,9 @@ test("an archived release can be exported for signing, and its diff skips the pr
   expect(rollBack(bolt, 1)).toMatchObject({ refusal: { code: "AUTHOR_NEEDED" } });
 });
 
-test("the index says the same as a list of files for each policy", () => {
+test("the index says the same as a list of files for each policy", async () => {
   const some = fc.subarray(["w", "x", "y", "z"]);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(some, fc.nat(12))), some, (steps, held) => {
       let index = emptyIndex;
       const lists = new Map<string, string[]>();

@@ -1,5 +1,5 @@
 /** The files of policies among bolts: stored, fetched, kept, and given to agents. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Bolt } from "../../../../../src/core/bolt/bolt.ts";
 import type { AgentReply, AgentRequest } from "../../../../../src/core/fleet-model/agent.ts";
@@ -407,7 +407,7 @@ test("PO-9 wrong bytes are not taken: the version is served without that file, w
   expect(heldBy(second)).toEqual(digests(long, short));
 });
 
-test("after publishes, crashes and cut links at any moment, all bolts serve one version with its files", () => {
+test("after publishes, crashes and cut links at any moment, all bolts serve one version with its files", async () => {
   const step = fc.record({
     what: fc.constantFrom("publish", "publish", "crash", "cut", "link"),
     on: fc.constantFrom("b0", "b1", "b2"),
@@ -434,7 +434,7 @@ test("after publishes, crashes and cut links at any moment, all bolts serve one 
       expect(JSON.stringify(bolt.execute({ type: "config-history" }))).not.toContain('"isHeld":false');
     }
   });
-  fc.assert(converges, { numRuns: 20 });
+  await fc.assert(converges, { numRuns: 20 });
 });
 
 test("a file goes from every bolt with the last kept version that names it", () => {

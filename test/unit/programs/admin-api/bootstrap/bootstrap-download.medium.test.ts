@@ -161,9 +161,7 @@ test("a machine gets the script if its Node will do, else the file for its proce
   rmSync(at("bin/node"));
   give("node", '[ "$1" = --version ] && echo v18.0.0');
   give("uname", "echo Linux aarch64");
-  expect(await run(["--runtime", "node"])).toBe(
-    "bootstrap: node 20.19, 22.13, 24 or a later release of those is needed; this is v18.0.0\n",
-  );
+  expect(await run(["--runtime", "node"])).toBe("bootstrap: node 26 or later is needed; this is v18.0.0\n");
   expect(await run()).toContain("linux-arm64 enroll");
   files.pop();
   expect(await run()).toContain(`copy ${agentFileName(softwareVersion, "linux-arm64")} of the release`);
@@ -171,7 +169,7 @@ test("a machine gets the script if its Node will do, else the file for its proce
   expect(await run()).toContain("on Linux riscv64 the agent needs Node");
 });
 
-test("a Node outside of engines is taken only where it works and there is no other agent", async () => {
+test("a Node outside of engines is not taken", async () => {
   const { engines } = JSON.parse(readFileSync("package.json", "utf8")) as { engines: { node: string } };
   const files = [agentOf("script"), agentOf("linux-x64")];
   const { at, give, run } = await site(files);
@@ -182,12 +180,19 @@ test("a Node outside of engines is taken only where it works and there is no oth
     give("node", `[ "$1" != -p ] || exec echo "$0"; exec ${process.execPath} -r ${at("as.cjs")} "$@"`);
     return (await run()).includes("/agent.tgz");
   };
-  for (const version of ["20.18.3", "20.19.0", "21.7.3", "22.12.0", "22.13.0", "23.11.0", "24.0.0"])
+  for (const version of ["8.17.0", "20.19.0", "25.9.0", "26.0.0", "100.1.0"])
     expect([version, await isTaken(version)]).toEqual([version, semver.satisfies(version, engines.node)]);
-  files.pop();
-  expect(await isTaken("21.7.3")).toBe(false);
-  expect(await isTaken("22.2.0")).toBe(false);
-  expect(await isTaken("22.3.0")).toBe(true);
+});
+
+test("a machine that lacks libatomic gets it before the bundled agent is started", async () => {
+  const { at, give, run } = await site([agentOf("linux-x64")]);
+  give("apt-get", `echo "$@" >>${at("asked")}`);
+  give("ldd", "echo libatomic.so.1 '=> /lib/libatomic.so.1'");
+  expect(await run()).not.toContain("libatomic");
+  rmSync(at("opt"), { recursive: true });
+  give("ldd", "echo libatomic.so.1 '=> not found'");
+  expect(await run()).toContain("linux-x64 enroll");
+  expect(readFileSync(at("asked"), "utf8")).toMatch(/^-qq update\n.* install libatomic1\n$/u);
 });
 
 test("the line ends with 0 only when the machine is enrolled", async () => {

@@ -1,5 +1,5 @@
 /** Changes between answers: applied to the old one they give the new one, and they are no more than what changed. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { aged, applyChange, changeBetween, type Json } from "../../../../../src/programs/admin-api/web/changes.ts";
 
@@ -18,8 +18,8 @@ const answer = fc.record(
   { requiredKeys: ["answer"] },
 ) as fc.Arbitrary<Json>;
 
-test("the old answer with its changes is the new one, over any way that JSON takes", () => {
-  fc.assert(
+test("the old answer with its changes is the new one, over any way that JSON takes", async () => {
+  await fc.assert(
     fc.property(answer, answer, (from, to) => {
       const change = changeBetween(from, to, 0);
       const told = change === null ? from : applyChange(from, JSON.parse(JSON.stringify(change)) as typeof change);

@@ -1,5 +1,5 @@
 /** Offline envoys: when they are found, and what survives a restart. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Bolt } from "../../../../../../src/core/bolt/bolt.ts";
 import { TimerWheel } from "../../../../../../src/core/kernel/timer-wheel.ts";
@@ -157,10 +157,10 @@ test("BO-6 a bolt restored from its image has the same future", () => {
   expect(restored.counters()).toMatchObject({ offline: 3 });
 });
 
-test("the wheel gives everyone back when the time has come, and nobody twice or early", () => {
+test("the wheel gives everyone back when the time has come, and nobody twice or early", async () => {
   const moments = fc.array(fc.nat({ max: 40_000 }), { maxLength: 60 });
   const looks = fc.array(fc.nat({ max: 9_000 }), { maxLength: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(moments, looks, fc.integer({ min: 1, max: 5 }), (adds, steps, most) => {
       const wheel = new TimerWheel<number>();
       const waiting = new Map(adds.map((at, item) => [item, at]));
