@@ -131,7 +131,7 @@ function kindSchema(
         issues.push({ code: "custom", message, input: value, path: [kind.fields.get(at)?.key ?? at], continue: true });
       }
       for (const issue of isAlsoKey ? issues : [])
-        if (issue.code === "unrecognized_keys") Object.assign(issue, { continue: false });
+        if (issue.code === "unrecognized_keys") Object.assign(issue, { continue: undefined });
     })
     .describe(kind.about);
 }

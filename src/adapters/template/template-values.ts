@@ -62,7 +62,7 @@ export function variableOf(path: readonly unknown[], isVariable: (name: string) 
  * the first word (`envoy`), that definition wins, as it does in plain Liquid.
  */
 export class VariableContext extends Context {
-  override _get(path: Parameters<Context["_get"]>[0]): unknown {
+  override _get(path: Parameters<Context["_get"]>[0]): IterableIterator<unknown> {
     const isVariable = (name: string): boolean => Object.hasOwn(this.environments, name);
     const name = variableOf(path, isVariable);
     const [first = "", ...others] = name?.split(".") ?? [];

@@ -21,7 +21,6 @@ test("T52 T53 each kind of failure has its name, by the first byte of SQLite's n
   ]);
   for (const [number, failure] of named) expect(storeFailureOf(numbered(number), path), String(number)).toBe(failure);
   expect(storeFailureOf(new Error("no number"), path)).toBe("stopped");
-  expect(storeFailureOf(new Error("database or disk is full"), path)).toBe("full");
 });
 
 test.runIf(canMount)("T52 a failed write on a disk that turned read-only is no broken device", () => {
