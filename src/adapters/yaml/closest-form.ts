@@ -9,6 +9,9 @@ import { closestWord } from "../../core/kernel/text.ts";
 
 type Issue = z.core.$ZodIssue;
 
+/** Further unknown keys count as strange, without a search for the word that was meant. */
+const comparedMax = 50;
+
 /** Maps an issue's list of unknown keys to the keys that its schema knows. */
 export type KnownKeys = WeakMap<readonly string[], readonly string[]>;
 
@@ -62,8 +65,8 @@ function mistakesIn(issues: readonly Issue[], known: KnownKeys): { readonly stra
     if (issue.code === "invalid_value") wrong++;
     if (issue.code !== "unrecognized_keys") continue;
     const words = knownTo(issue, known);
-    for (const key of issue.keys) {
-      if (closestWord(key, words) === undefined) strange++;
+    for (const [at, key] of issue.keys.entries()) {
+      if (at >= comparedMax || closestWord(key, words) === undefined) strange++;
       else wrong++;
     }
   }

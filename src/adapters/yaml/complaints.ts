@@ -87,7 +87,7 @@ function complaintsOf(issue: Issue, above: Path, root: unknown, known: KnownKeys
   const plain = { path, isKey: false, message: issue.message, ...(value === undefined ? {} : { value }) };
   switch (issue.code) {
     case "unrecognized_keys":
-      return issue.keys.map((key) => unknownKey(key, path, issue.message, known.get(issue.keys) ?? []));
+      return issue.keys.slice(0, wordedMax).map((key) => unknownKey(key, path, issue.message, known.get(issue.keys) ?? []));
     case "invalid_value":
       return [{ ...plain, ...choice(value, issue.values) }];
     case "invalid_union":
@@ -132,9 +132,9 @@ function unionComplaints(
   const closest = closestForm(branches, plain.value, known);
   switch (closest.type) {
     case "form":
-      return closest.issues.flatMap((inner) => complaintsOf(inner, path, root, known));
+      return closest.issues.slice(0, wordedMax).flatMap((inner) => complaintsOf(inner, path, root, known));
     case "keys":
-      return closest.unknown.map((key) => unknownKey(key, path, "This key is not known here.", closest.known));
+      return closest.unknown.slice(0, wordedMax).map((key) => unknownKey(key, path, "This key is not known here.", closest.known));
     case "kinds":
       return [withoutKind(plain, path, closest.known)];
     case "nothing": {
@@ -152,7 +152,7 @@ function unionComplaints(
 
 /** The key that names the form is mistyped or missing. */
 function withoutKind(plain: PathComplaint, path: Path, kinds: readonly string[]): PathComplaint {
-  const keys = Object.keys(plain.value as object);
+  const keys = Object.keys(plain.value as object).slice(0, wordedMax);
   const mistake = keys.find((key) => closestWord(key, kinds) !== undefined);
   if (mistake !== undefined) return unknownKey(mistake, path, "This key is not known here.", kinds);
   return { ...plain, message: `This needs one of the keys ${kinds.join(", ")}.` };

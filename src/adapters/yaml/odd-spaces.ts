@@ -46,13 +46,20 @@ export function blameOddSpaces<Found>(
   return { guilty, remaining };
 }
 
-/** One that stands beside a mark of YAML on that line, outside quotes and comments. The file was read, so it has become part of a key or a value. */
-export function oddSpaceOn(text: string, line: number): OddSpace | undefined {
-  const written = anyOdd.test(text) ? (linesOf(text)[line - 1] ?? "") : "";
-  const at = written
-    .replace(/"(?:[^"\\]|\\.)*"|'[^']*'| #.*/gu, (meant) => "x".repeat(meant.length))
-    .search(besideMark);
-  return at === -1 ? undefined : oddSpaceAt(written, line, at);
+/**
+ * By line, one that stands beside a mark of YAML, outside quotes and comments. The file was read, so it has become part
+ * of a key or a value.
+ */
+export function oddSpacesIn(text: string): ReadonlyMap<number, OddSpace> {
+  const found = new Map<number, OddSpace>();
+  for (const [index, written] of linesOf(text).entries()) {
+    if (!anyOdd.test(written)) continue;
+    const at = written
+      .replace(/"(?:[^"\\]|\\.)*"|'[^']*'| #.*/gu, (meant) => "x".repeat(meant.length))
+      .search(besideMark);
+    if (at !== -1) found.set(index + 1, oddSpaceAt(written, index + 1, at));
+  }
+  return found;
 }
 
 /** With their ends. */

@@ -6,7 +6,7 @@ import type { z } from "zod";
 import type { ErrorCode } from "../../core/kernel/errors/catalog.ts";
 import { Bug } from "../../core/kernel/assert.ts";
 import { validateValue, type PathComplaint } from "./complaints.ts";
-import { blameOddSpaces, oddSpaceOn } from "./odd-spaces.ts";
+import { blameOddSpaces, oddSpacesIn, type OddSpace } from "./odd-spaces.ts";
 import { createProblem, type Complaint, type Path, type Position, type Problem } from "./problem.ts";
 import {
   complaintLimit,
@@ -152,6 +152,7 @@ function placesIn<T>(
   reading: YamlOptions<T>,
 ): Pick<YamlFile<T>, "problemAt" | "positionOf"> {
   let parsed: YamlOutcome | undefined;
+  let oddSpaces: ReadonlyMap<number, OddSpace> | undefined;
   const positionOf = (path: Path): Position => {
     parsed ??= parse(text, reading);
     if (!parsed.ok) throw new Bug("a file that was read cannot be read again");
@@ -159,7 +160,7 @@ function placesIn<T>(
   };
   const problemAt = (path: Path, complaint: Complaint): Problem => {
     const place = positionOf(path);
-    const odd = oddSpaceOn(text, place.line);
+    const odd = (oddSpaces ??= oddSpacesIn(text)).get(place.line);
     const message =
       odd === undefined ? complaint.message : `${complaint.message} See column ${odd.place.column}: ${odd.message}`;
     return createProblem(code, reading.file, place, path, { ...complaint, message });

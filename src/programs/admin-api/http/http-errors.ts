@@ -24,8 +24,15 @@ export function unreadable(code: string): Refusal {
   return { code: "REQUEST_INVALID", message, next: apiDescription };
 }
 
-/** The sentence for each way in which fastify finds a request unreadable, by its code. */
+/** Far above what any request needs: a policy is one text. */
+export const bodyLimits = { depth: 32, values: 10_000 } as const;
+export const tooDeep = "BODY_TOO_DEEP";
+export const tooManyValues = "BODY_TOO_MANY_VALUES";
+
+/** The sentence for each way in which a request is unreadable, by the code of its error. */
 const sentences: Readonly<Record<string, string>> = {
+  [tooDeep]: `The lists and maps of the body are nested more than ${bodyLimits.depth} deep.`,
+  [tooManyValues]: `The body has more than ${bodyLimits.values} values.`,
   FST_ERR_CTP_BODY_TOO_LARGE: "The body is larger than this endpoint accepts.",
   FST_ERR_CTP_INVALID_MEDIA_TYPE: "The content type must be application/json.",
   FST_ERR_CTP_EMPTY_JSON_BODY: "The body is empty; send {} if the request needs no input.",

@@ -341,8 +341,10 @@ test("T45 what is no request, or too much of one, is told what is wrong with it"
     ["body is empty", post("")],
     ["is larger", post(`"${"x".repeat(300_000)}"`)],
     ["content type must be", post("<x/>", { ...json, "content-type": "text/xml" })],
-    ["must be a map", post(`${"[".repeat(100_000)}${"]".repeat(100_000)}`)],
-    ["ttl: A duration is a number with its unit", post(`{"ttl": ${"[".repeat(50_000)}${"]".repeat(50_000)}}`)],
+    ["must be a map", post("[[]]")],
+    ["nested more than 32 deep", post(`{"ttl": ${"[".repeat(50_000)}${"]".repeat(50_000)}}`)],
+    ["more than 10000 values", post(`{"ttl": [${"1,".repeat(10_000)}1]}`)],
+    ["ttl: A duration is a number with its unit", post(JSON.stringify({ ttl: [`\\"${"[,".repeat(20_000)}\\`] }))],
     ["part of the address is too long", raw(`${url}/api/v1/spanner/bolts/${"x".repeat(9_000)}`, { method: "GET" })],
     ["invalid percent escape", raw(`${url}/api/v1/spanner/bolts/%ff`, { method: "GET" })],
     [
