@@ -8,12 +8,14 @@ let received: Signal | null = null;
 
 /**
  * The first signal aborts the result, which asks for an orderly end: the process dies of that signal once it has nothing
- * left to do or to write. The next signal ends it at once.
+ * left to do or to write. After it, Ctrl-C ends it at once. Other signals do not: `timeout` sends its own twice, to the
+ * process and to its group.
  */
 export function watchSignals(): AbortSignal {
   const stop = new AbortController();
   const onSignal = (signal: Signal): void => {
-    if (received !== null) process.exit();
+    if (received !== null && signal === "SIGINT") process.exit();
+    if (received !== null) return;
     received = signal;
     process.once("exit", () => dieOf(signal));
     stop.abort(signal);

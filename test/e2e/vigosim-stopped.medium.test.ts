@@ -52,6 +52,13 @@ test.each(["run", "fuzz"])("SM-105 %s dies of SIGTERM, with its whole output and
   expect(await job.exited).toEqual([null, "SIGTERM"]);
 });
 
+test("SM-105 a repeated SIGTERM, as from timeout, does not cut the output", async () => {
+  const job = await started("fuzz");
+  const repeating = setInterval(() => job.child.kill("SIGTERM"), 1);
+  onTestFinished(() => clearInterval(repeating));
+  await expectWhole(job);
+});
+
 test("SM-105 a killed job leaves the runs so far, and a failed case", async () => {
   const { child, report, exited } = await started("run");
   child.kill("SIGKILL");
