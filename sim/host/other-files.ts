@@ -14,6 +14,7 @@ type OpenBase = (
 /** They say what one file is for. */
 const notInherited: ReadonlySet<string> = new Set(["name", "about", "rules", "catches", "stacks_in"]);
 const addedUp = ["steps", "expect"] as const;
+const stateKeys: ReadonlySet<string> = new Set(["when", "always", "never", "sometimes", "finally", "expect"]);
 const configBytesMax = 1_048_576;
 
 export class OtherFiles {
@@ -45,7 +46,10 @@ export class OtherFiles {
     const base = typeof named === "string" ? this.#base(named, own) : {};
     const servers = new Map(configs.flatMap(([bolt, config]) => this.#server(bolt, config)));
     if (this.#complaints.length > 0) return { complaints: this.#complaints };
-    const bolts = withServerSettings(fieldsOf(own["bolts"]), fieldsOf(base["bolts"]), servers, this.warnings);
+    const { bolts: written = {} } = own;
+    const bolts = isMap(written)
+      ? withServerSettings(written, fieldsOf(base["bolts"]), servers, this.warnings)
+      : written;
     const lists = addedUp.flatMap((key) =>
       Array.isArray(own[key]) ? [[key, [...listOf(base[key]), ...listOf(own[key])]] as const] : [],
     );
@@ -75,13 +79,25 @@ export class OtherFiles {
     const base = fieldsOf(opened.content);
     const from = stacksPlace(path, base);
     const to = stacksPlace(this.#chain.at(-1) ?? "", own);
-    const steps = listOf(base["steps"])
+    const published = listOf(base["steps"])
       .map(fieldsOf)
-      .map((step) => {
-        const { stacks } = step;
-        return typeof stacks === "string" ? { ...step, stacks: relative(to, resolve(from, stacks)) || "." } : step;
+      .filter((step) => step["do"] === "publish");
+    const folders = new Set(published.map(({ stacks }) => stacks));
+    /** A folder is named as seen from this file, by the steps that publish it and by states. */
+    const moved = (holder: unknown): Fields => {
+      const fields = fieldsOf(holder);
+      const keys = "do" in fields ? (published.includes(fields) ? ["stacks"] : []) : ["gives", "version"];
+      const entries = Object.entries(fields).map(([key, value]) => {
+        if (stateKeys.has(key) && isMap(value)) return [key, moved(value)] as const;
+        const isFolder = keys.includes(key) && typeof value === "string" && folders.has(value);
+        return [key, isFolder && from !== to ? relative(to, resolve(from, value)) || "." : value] as const;
       });
-    return Object.fromEntries(Object.entries({ ...base, steps }).filter(([key]) => !notInherited.has(key)));
+      return Object.fromEntries(entries);
+    };
+    const kept = Object.entries(base).filter(([key]) => !notInherited.has(key));
+    return Object.fromEntries(
+      kept.map(([key, value]) => [key, addedUp.some((one) => one === key) ? listOf(value).map(moved) : value]),
+    );
   }
 
   #server(bolt: string, named: string): (readonly [string, ServerSettings])[] {

@@ -75,6 +75,24 @@ test("a step waits for its state, and fails the run if that never comes", async 
   });
 });
 
+test("a file in another folder keeps its folders of stacks, and the states that name them", async () => {
+  const { vigosim } = written({
+    "fleet/v1/envoys.vgo": '- {match: "*", crates: [base]}\n',
+    "fleet/v1/configcrates/base.vgo": "resources:\n  - {file: /etc/motd, content: one}\n",
+    "fleet/policy.yaml": `name: a policy
+extends: fleet.yaml
+steps:
+  - {at: 10s, do: publish, on: b1, stacks: v1}
+  - {at: 20s, when: {on: b2, gives: v1}, do: publish-crates, on: b1, says: two, lines: [], stacks: forced}
+expect:
+  - {sometimes: {version: v1, at_least: 1}}
+`,
+    "other.yaml": "name: other\nextends: fleet/policy.yaml\n",
+  });
+  const { code, err } = await vigosim("validate", "other.yaml");
+  expect(code, err).toBe(0);
+});
+
 test("a shrunk experiment stands alone", async () => {
   const { folder, vigosim } = written({
     "wrong.yaml": `${files["drain.yaml"]}expect:\n  - {never: {on: b2, sees: b1, marked: [draining]}}\n`,
@@ -98,6 +116,7 @@ test.each([
     "extends: drain.yaml\nbolts: {each: {b2: {config: drain.yaml}}}",
     /drain\.yaml:1:1 [^]*wrong\.yaml:3:\d+ .* problems above/u,
   ],
+  ["extends: drain.yaml\nbolts: 5", /wrong\.yaml:3:\d+ .* bolts: /u],
   ["extends: drain.yaml\nsteps:\n  - {at: 1s, do: drain, on: b9, bolt: b1}", /wrong\.yaml:4:\d+ .* steps\[0\]\.on/u],
   [
     "extends: drain.yaml\nsteps:\n  - {at: 1s, when: {on: b9, rollout: halted}, do: found, on: b1}",
