@@ -8,7 +8,7 @@
  *   loss, delay                           the share of a fault, or its only required field
  */
 import { parseDocument } from "yaml";
-import { pathText, type Path, type Problem } from "../../src/adapters/yaml/problem.ts";
+import { createProblem, pathText, type Path, type Problem } from "../../src/adapters/yaml/problem.ts";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
 import { closestWord } from "../../src/core/kernel/text.ts";
 import { faultSchema } from "./fault-forms.ts";
@@ -52,7 +52,16 @@ export function overridden(content: object, file: string, overrides: readonly st
     }
   }
   const loaded = loadScenarioContent(changed, file);
-  return loaded.ok ? { ...loaded, content: changed as object } : refusalOf(loaded.problems, overrides);
+  if (!loaded.ok) return refusalOf(loaded.problems, overrides);
+  const unchanged = Object.entries(loaded.scenario.bolts.each).flatMap(([bolt, own]) =>
+    Object.keys(own).flatMap((key) => {
+      const place = ["bolts", "each", bolt, key];
+      if (!setBy.has(`bolts.${key}`) || setBy.has(pathText(place))) return [];
+      const message = `${bolt} keeps its own ${key}. To change that too, set ${pathText(place)}.`;
+      return createProblem("SCENARIO_INVALID", file, { line: 1, column: 1 }, place, { message });
+    }),
+  );
+  return { ...loaded, warnings: [...loaded.warnings, ...unchanged], content: changed as object };
 }
 
 function invalid(message: string, next: string): Refusal {

@@ -64,3 +64,11 @@ test("the line that 0.6.0 printed to play a run again still names its step", () 
   const saved = scenarioContent("name: a\nbolts: {count: 1}\nsteps: [{at: 1s, do: enrol, on: b1, hostname: 'a{n}'}]");
   expect(overridden(saved, "a.yaml", ["enrol.envoys=2"])).toMatchObject({ scenario: { steps: [{ envoys: 2 }] } });
 });
+
+test("a setting that single bolts have for themselves is named, because it stays as it is", () => {
+  const own = { ...content, bolts: { count: 3, each: { b2: { tier1: "4s" }, b3: { keep: 30 } } } };
+  expect(overridden(own, "base.yaml", ["tier1=5s"])).toMatchObject({
+    warnings: [{ message: expect.stringMatching(/b2 keeps its own tier1.*bolts\.each\.b2\.tier1/u) as string }],
+  });
+  expect(overridden(own, "base.yaml", ["tier1=5s", "bolts.each.b2.tier1=5s"])).toMatchObject({ warnings: [] });
+});
