@@ -58,7 +58,9 @@ export class LostOrders {
   list(): LostOrder[] | null {
     const hasMember = this.#world.processes.some((one) => one.outline()?.phase === "member");
     if (!hasMember || this.#written.size === 0) return null;
-    const bolts = this.#world.processes.flatMap((one) => one.bolt() ?? []);
+    const bolts = this.#world.processes.flatMap((one) =>
+      one.outline()?.phase === "removed" ? [] : (one.bolt() ?? []),
+    );
     return [...this.#written]
       .filter(({ isAt }) => isAt !== null && !bolts.some(isAt))
       .map(({ order, by, atUs, answer }) => ({ order, bolt: by.name, at_ms: Math.round(atUs) / 1_000, answer }));

@@ -297,3 +297,12 @@ test("each order that dies with its bolt is named, with what its operator was to
     "lost order: pin on b3 at 20 s, which had not been confirmed",
   );
 });
+
+test("an order is lost if only a bolt that was removed has it", () => {
+  const steps = [
+    { at: "10s", fault: "isolate", bolts: "b3", until: "60s" },
+    { at: "20s", do: "publish", on: "b3", says: "unheard" },
+    { at: "40s", do: "remove", on: "b1", bolt: "b3", recovery: true },
+  ];
+  expect(figuresAfter(steps).lost_orders).toMatchObject([{ bolt: "b3", at_ms: 20_000 }]);
+});
