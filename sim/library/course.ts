@@ -15,6 +15,7 @@ import { whyUnavailable } from "../releases/bundle.ts";
 import { endOf } from "../scenario/bounds.ts";
 import type { ScenarioEvent } from "../scenario/grammar.ts";
 import { beginPlay, type Playing, type PlayOptions, type Verdict } from "../play/play.ts";
+import { isWaiting } from "../play/waiting-steps.ts";
 import { earlierReleaseOf } from "../scenario/releases.ts";
 import { simError, wrongCall } from "./misuse.ts";
 import { scriptOf, type Script } from "./script.ts";
@@ -30,7 +31,7 @@ export class Course {
   script: Script;
   playing: Playing;
   /** The end of the scenario as it is by now. */
-  endUs: number;
+  endUs = 0;
   readonly options: PlayOptions;
   #added = 0;
   /** Whether the running world has got a step that its scenario lacks. */
@@ -42,7 +43,6 @@ export class Course {
     requirePlayable(script);
     this.script = script;
     this.options = options;
-    this.endUs = endOf(script.scenario);
     this.playing = this.#begin();
   }
 
@@ -69,7 +69,10 @@ export class Course {
     this.#added++;
     const added = required(this.script.scenario.steps.at(-1), "a step was added, and there is none");
     const shape = shapeOf(added);
-    const isRepeated = "do" in added && scenario.steps.some((one) => shapeOf(one) === shape);
+    const isRepeated =
+      "do" in added &&
+      !this.script.scenario.steps.some(isWaiting) &&
+      scenario.steps.some((one) => shapeOf(one) === shape);
     // Steps of one moment go in the order of the scenario, which the running world could not keep.
     if (isRepeated && !scenario.steps.some(({ at }) => at === atUs)) {
       this.playing.insert(added);
@@ -104,7 +107,10 @@ export class Course {
 
   #begin(): Playing {
     this.#isPatched = false;
-    return beginPlay(this.script.scenario, this.options);
+    const playing = beginPlay(this.script.scenario, this.options);
+    // A step that has waited for a state moves the end.
+    this.endUs = endOf(playing.run.scenario);
+    return playing;
   }
 }
 

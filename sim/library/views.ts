@@ -31,6 +31,7 @@ import { argument, simError, wrongCall } from "./misuse.ts";
 import { jsonLine } from "../../src/adapters/terminal/output-formats.ts";
 import { playUntil } from "../play/play.ts";
 import { answersOf, questionOf } from "../report/questions.ts";
+import { endOf } from "../scenario/bounds.ts";
 import { scriptOf } from "./script.ts";
 import type { Bolt, Machine, Order, Resource, Run, SimError, World } from "./surface.ts";
 
@@ -47,7 +48,8 @@ export function worldOf(course: Course): World {
     const { content } = course.script;
     const { expect = [] } = content;
     // A run may be played beyond its end.
-    const settle = durationText(micros(course.script.scenario.settle + Math.max(0, course.nowUs - course.endUs)));
+    const beyondUs = Math.max(0, course.nowUs - endOf(course.script.scenario));
+    const settle = durationText(micros(course.script.scenario.settle + beyondUs));
     const asked = { at: durationText(micros(course.nowUs)), expect: JSON.parse(json) as unknown };
     const { scenario } = scriptOf(
       { ...content, settle, expect: [...expect, asked] },

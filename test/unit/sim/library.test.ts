@@ -198,3 +198,51 @@ test("stacks_in is seen from the file, also if only injected steps publish folde
   writeFileSync(join(folder, "fleet.yaml"), scenarioText({ ...fleet, stacks_in: "policies" }));
   expect(loadScenario(join(folder, "fleet.yaml")).stacks_in).toBe(join(folder, "policies"));
 });
+
+test("ask gives whole answers, and changes nothing in the run", () => {
+  const sim = start({ ...fleet, steps: [...fleet.steps, { at: "25s", fault: "crash", bolt: "b2", until: "30s" }] });
+  sim.runUntil("20s");
+  expect(sim.ask("b1", "spanner status")).toMatchObject({ name: "b1", bolts: [{}, {}] });
+  expect(sim.ask("b1", "doctor")).toMatchObject({ healthy: true });
+  expect(sim.ask("b2", "envoys list")).toMatchObject({ complete: true, envoys: [{ hostname: web }, {}] });
+  expect(sim.ask("b2", "drain-status b1")).toMatchObject({ state: "active" });
+  expect(sim.ask("b1", "rollout status")).toMatchObject({ rollout: null });
+  expect(() => sim.ask("b1", "reboot")).toThrow("no such question");
+  expect(() => sim.ask("b1", "drain-status b9")).toThrow("no such bolt");
+  expect(sim.nowMs).toBe(20_000);
+  sim.runUntil("26s");
+  expect([sim.ask("b2", "doctor"), sim.ask("b2", "envoys list")]).toEqual([null, null]);
+  const { fingerprint, scenario } = sim.finish();
+  expect(fingerprint).toBe(play(scenario).fingerprint);
+});
+
+const afterReturn: Scenario = {
+  ...fleet,
+  steps: [
+    ...fleet.steps,
+    { at: "20s", fault: "crash", bolt: "b2", until: "30s" },
+    { at: "21s", when: { on: "b2", serves: 1 }, do: "publish", on: "b2", says: "two" },
+    { at: "21s", when: { envoy: web, applied: "two" }, do: "publish", on: "b1", says: "three" },
+  ],
+};
+
+test("a step that has waited for a state makes the run longer, also for an oracle of one's own", () => {
+  const sim = start(afterReturn);
+  let lastMs = 0;
+  sim.oracle("looks", ({ nowMs }) => void (lastMs = nowMs), "end");
+  while (sim.step());
+  expect(sim.holds({ envoy: web, applied: "three" })).toBe(true);
+  const { simulatedMs } = sim.finish();
+  expect(lastMs).toBeGreaterThan(71_000);
+  expect(lastMs).toBe(simulatedMs);
+});
+
+test("an injected step waits for its state, also if it repeats another", () => {
+  const waiting = { when: { bolt: "b2", up: false }, do: "publish", on: "b1", says: "late" } as const;
+  const sim = start(fleet);
+  sim.runUntil("20s");
+  sim.inject(waiting);
+  sim.inject(waiting);
+  sim.runFor("5s");
+  expect(sim.holds({ on: "b1", gives: "late" })).toBe(false);
+});
