@@ -14,10 +14,11 @@ export function whatIsUntested(run: ScenarioRun, { sides, unjudged }: Ending): (
   const { scenario } = run;
   if (scenario.allow_refusals === true) return [];
   const steps = refusedSteps(run, withIds(scenario).steps).flatMap(({ step, why, server }) => {
-    // Such a step may have had its effect.
-    if (why === "unanswered" || why === "BUSY" || retryOf(why) === "check first") return [];
+    // Such a step may have had its effect, unless it lies unread at a server that stays paused.
+    const isOpen = why === "unanswered" && run.find(server)?.isPaused() !== true;
+    if (isOpen || why === "BUSY" || retryOf(why) === "check first") return [];
     const order = step.do === "admit" ? "join" : step.do;
-    const refused = { bolt: server, order, code: why, step: step.id ?? null };
+    const refused = { bolt: server, order, code: why === "unanswered" ? "" : why, step: step.id ?? null };
     if (scenario.expect.some((one) => asksFor(one, refused))) return [];
     return `the step at ${durationText(step.at)} (${eventText(step)}) ended with "${why}". ${advice}`;
   });

@@ -3,10 +3,12 @@
  * `finally` and `within` fail unless their state was false at some check. The set-up alone makes most states false, so
  * `within` also warns unless its state was false after the first fault began.
  */
+import type { Path } from "../../src/adapters/yaml/problem.ts";
 import { secrecyOf } from "../../src/core/policy/secrecy.ts";
 import { breachOf, type Bound } from "../figures/bounds.ts";
 import type { Figures } from "../figures/figures.ts";
-import type { Expectation, State, StateExpectation } from "./expectation-forms.ts";
+import { stateSchema, type Expectation, type State, type StateExpectation } from "./expectation-forms.ts";
+import type { Scenario } from "./grammar.ts";
 import type { ObservedRun } from "./observed.ts";
 import { holds } from "./state-check.ts";
 import { actualText, valueText } from "./state-text.ts";
@@ -160,6 +162,21 @@ function isSettled({ expectation, wasFalse, wasTrue }: TrackedExpectation): bool
 
 export function statesIn(all: readonly Expectation[]): State[] {
   return all.flatMap((one) => ("figure" in one ? [] : stateOf(one)));
+}
+
+/** The states of a scenario with their places. A step that waits for one counts as expecting it at its moment. */
+export function placedStates({ expect, steps }: Scenario): { state: State; path: Path; of: StateExpectation }[] {
+  const expected = expect.flatMap((of, at) => {
+    if ("figure" in of) return [];
+    const state = stateOf(of);
+    const [key = ""] = Object.entries(of).find(([, value]) => value === state) ?? [];
+    return { state, path: ["expect", at, key], of };
+  });
+  const awaited = steps.flatMap((step, at) => {
+    const state = "when" in step ? stateSchema.safeParse(step.when).data : undefined;
+    return state === undefined ? [] : { state, path: ["steps", at, "when"], of: { at: step.at, expect: state } };
+  });
+  return [...expected, ...awaited];
 }
 
 export function boundsIn(all: readonly Expectation[]): Bound[] {

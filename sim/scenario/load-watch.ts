@@ -10,7 +10,7 @@ import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
 import { endOf, momentsOfEvents } from "./bounds.ts";
-import { stateOf } from "./expectations.ts";
+import { placedStates, stateOf } from "./expectations.ts";
 import type { Scenario } from "./grammar.ts";
 import { isLoadState, type BoltLoad, type ObservedLoad } from "./load-forms.ts";
 
@@ -54,14 +54,14 @@ export function needsLoadWatch(scenario: Scenario): boolean {
 
 /** Finds expectations about load that could not fail. */
 export function checkLoadStates(scenario: Scenario, complain: (path: Path, complaint: Complaint) => void): void {
-  scenario.expect.map(stateOf).forEach((state, at) => {
+  placedStates(scenario).forEach(({ state, path }) => {
     if (!("load_of" in state)) return;
     const { load_of: value, busy, refusals, timeouts } = state;
     const isSlowed = scenario.steps.some((one) => "fault" in one && one.fault === "slow" && one.bolt === value);
     if (speedOf(scenario, value) === undefined && !isSlowed)
-      complain(["expect", at], { message: "The work of this bolt takes no time; set bolts.speed to 100%.", value });
+      complain(path.slice(0, 2), { message: "The work of this bolt takes no time; set bolts.speed to 100%.", value });
     else if ((busy ?? refusals ?? timeouts) === undefined)
-      complain(["expect", at], { message: "This expects nothing; add busy, refusals or timeouts.", value });
+      complain(path.slice(0, 2), { message: "This expects nothing; add busy, refusals or timeouts.", value });
   });
 }
 

@@ -10,7 +10,7 @@ import { complaintLimit } from "../../src/adapters/yaml/yaml-source.ts";
 import { boltsMax } from "../world/link-conditions.ts";
 import { checkServers, checkSums, checkTimes } from "./bounds.ts";
 import { checkCloud } from "./cloud-checks.ts";
-import { periodOf, stateOf } from "./expectations.ts";
+import { periodOf, placedStates, stateOf } from "./expectations.ts";
 import { stateSchema, type Expectation, type State } from "./expectation-forms.ts";
 import { scenarioSchema, type Scenario, type ScenarioEvent } from "./grammar.ts";
 import { Hostnames, targetOf } from "./hostnames.ts";
@@ -238,28 +238,21 @@ function checkNames(scenario: Scenario, complain: Complain, warn: Complain): voi
     if (!("do" in event && expectedToFail.has(event.id))) checkEnvoys(event, ["steps", step], hostnames, complain);
   });
   const names = { bolts: everyBoltName(scenario), policies };
-  const checkState = (state: State, path: Path, checkedAt: DefinedAt): void => {
-    checkFields(state, path, known, checkedAt, complain);
+  for (const { state, path, of } of placedStates(scenario)) {
+    checkFields(state, path, known, firstCheckedAt(of), complain);
     checkEnvoys(state, path, hostnames, complain);
     checkPairUse(scenario, state, path, complain);
-    // The library may yet publish a policy that `holds` asks for.
-    checkWords(state, names, (field, one) => (field === "applied" ? warn : complain)([...path, field], one));
+    // The library may yet publish a policy that it expects. If it does not, the expectation fails.
+    const ofPolicy = "never" in of || path[0] === "steps" ? complain : warn;
+    checkWords(state, names, (field, one) => (field === "applied" ? ofPolicy : complain)([...path, field], one));
     const choice = choiceIn(state, [...known.bolts.keys()], policies);
-    if (choice === null) return;
+    if (choice === null) continue;
     for (const name of choice.given.filter((one) => !choice.known.includes(one)))
       complain([...path, choice.field], unknown(choice.kind, name, choice.known));
-  };
-  scenario.expect.forEach((expectation, at) => {
-    // The key under which the expectation has its state: `always`, `finally`, `expect` and so on.
-    const [key] = Object.entries(expectation).find(([, value]) => typeof value === "object") ?? [];
-    if (key !== undefined && !("figure" in expectation))
-      checkState(stateOf(expectation), ["expect", at, key], firstCheckedAt(expectation));
-  });
+  }
   scenario.steps.forEach((step, at) => {
-    if (!("do" in step) || step.when === undefined) return;
-    const state = validateValue(stateSchema, step.when);
-    if (state.ok) checkState(state.value, ["steps", at, "when"], { at: step.at, step: Infinity });
-    else for (const one of state.complaints) complain(["steps", at, "when", ...one.path], one);
+    const state = "do" in step && step.when !== undefined ? validateValue(stateSchema, step.when) : null;
+    if (state?.ok === false) for (const one of state.complaints) complain(["steps", at, "when", ...one.path], one);
   });
 }
 

@@ -5,7 +5,7 @@ import { parseHostname } from "../../src/core/pattern/hostname.ts";
 import { fillResource, lineResources } from "../../src/core/policy/live.ts";
 import type { Policy } from "../../src/core/policy/policy.ts";
 import { kinds, resourceId } from "../../src/core/policy/resource.ts";
-import { stateOf } from "./expectations.ts";
+import { placedStates } from "./expectations.ts";
 import type { Scenario, ScenarioEvent } from "./grammar.ts";
 import { needsService, type HarmForm } from "./harm.ts";
 import type { Hostnames } from "./hostnames.ts";
@@ -29,7 +29,7 @@ export function policyNames({ steps }: Scenario): string[] {
 }
 
 export function checkPolicies(scenario: Scenario, hostnames: Hostnames, complain: Complain, warn: Complain): void {
-  const { steps, expect, folders } = scenario;
+  const { steps, folders } = scenario;
   let ids: readonly string[] | undefined;
   const checkId = (id: string | undefined, path: Path): void => {
     if (id === undefined || resourceIds.includes(id)) return;
@@ -68,17 +68,14 @@ export function checkPolicies(scenario: Scenario, hostnames: Hostnames, complain
         warn([...path, "contains"], { message: "No resource of this version has this text, so it may harm nobody." });
     }
   }
-  for (const [at, expectation] of expect.entries()) {
-    const state = stateOf(expectation);
-    const when = Object.entries(expectation).find(([, value]) => value === state)?.[0] ?? "";
-    const path = ["expect", at, when];
+  for (const { state, path, of } of placedStates(scenario)) {
     if ("applied" in state && folders?.has(state.applied) === true)
       complain([...path, "applied"], { message: "For a folder, write version in place of applied." });
     if (!isMachineState(state)) continue;
     if ("has" in state) checkId(state.has, [...path, "has"]);
     if ("lacks" in state) checkId(state.lacks, [...path, "lacks"]);
     checkState(state, scenario, (field, complaint) => complain([...path, ...field], complaint));
-    if ("never" in expectation && isAboutAll(state))
+    if ("never" in of && isAboutAll(state))
       warn(path, {
         message: "This forbids it only on all these machines at once; add at_least: 1 to forbid it on any.",
       });

@@ -45,7 +45,8 @@ export const enrollmentSteps = [
     },
     answers: ["token-created"],
     play: (step, operator) => {
-      const enrollAt = (bolt: string): void => {
+      const offAtFirst = (bolts: number): number => Math.round((bolts * step.envoys * (step.off ?? 0)) / 1_000_000);
+      const enrollAt = (bolt: string, place: number): void => {
         const hostname = step.hostname.replaceAll("{name}", bolt);
         operator.createToken(bolt, step.token_for ?? numbered(hostname, "*"), step.envoys, {
           id: step.id,
@@ -53,7 +54,7 @@ export const enrollmentSteps = [
             for (let number = 1; number <= step.envoys; number++)
               token.enroll(numbered(hostname, number), step.site ?? step.beside ?? bolt);
             const simulator = operator.simulator?.();
-            const off = Math.round((step.envoys * (step.off ?? 0)) / 1_000_000);
+            const off = offAtFirst(place + 1) - offAtFirst(place);
             const numbers = Array.from({ length: off }, (_, at) => Math.ceil(((at + 1) * step.envoys) / off));
             if (simulator !== undefined)
               switchOffSoon(
@@ -64,8 +65,8 @@ export const enrollmentSteps = [
         });
       };
       for (const [at, bolt] of step.on.entries()) {
-        if (at === 0) enrollAt(bolt);
-        else operator.after(at * step.apart, () => enrollAt(bolt));
+        if (at === 0) enrollAt(bolt, at);
+        else operator.after(at * step.apart, () => enrollAt(bolt, at));
       }
     },
   }),

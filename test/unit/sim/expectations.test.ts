@@ -88,8 +88,7 @@ test.each([
   ["{bolt: b2, refused: [TOKEN_SPEND]}", "refused", "TOKEN_SPENT"],
   ["{answer: first, is: [NOT_DAED]}", "is", "NOT_DEAD"],
 ])("%s is named with what was meant", (state, field, suggestion) => {
-  const kind = field === "applied" ? "warnings" : "problems";
-  expect(loaded(`{never: ${state}}`)).toMatchObject({ [kind]: [{ path: `expect[0].never.${field}`, suggestion }] });
+  expect(loaded(`{never: ${state}}`)).toMatchObject({ problems: [{ path: `expect[0].never.${field}`, suggestion }] });
 });
 
 test("sim/scenario/state-words.ts knows every check of the manual", () => {

@@ -38,6 +38,14 @@ test.each([
     'ended with "no process"',
   ],
   [
+    "goes to a bolt that stays paused",
+    [
+      { at: "9s", fault: "pause", bolt: "b2" },
+      { at: "10s", do: "publish", on: "b2", says: "new" },
+    ],
+    'ended with "unanswered"',
+  ],
+  [
     "enrolls machines that are refused",
     [{ ...machines, hostname: "web{n}.nowhere.example.org" }],
     'the enrollment of web1.nowhere.example.org and 1 more ended with "NO_OWNER"',
@@ -56,6 +64,11 @@ test("SM-104 a refusal passes if it is expected, or overcome by the step's own r
   expect(violations([takeover], { expect: [{ at: "20s", expect: { answer: "early", is: ["NOT_DEAD"] } }] })).toEqual(
     [],
   );
+  const unheard = [
+    { at: "9s", fault: "pause", bolt: "b2" },
+    { ...takeover, on: "b2", bolt: "b1" },
+  ];
+  expect(violations(unheard, { expect: [{ at: "20s", expect: { answer: "early", is: [""] } }] })).toEqual([]);
   expect(violations([{ at: "500ms", fault: "crash", bolt: "b1", until: "2s" }])).toEqual([]);
 });
 
@@ -86,4 +99,20 @@ test.each([
   [{ never: { bolt: "b2", refused: ["TOKEN_SPEND"] } }, "expect[0].never.refused"],
 ])("an expectation that can never be tried makes the file invalid: %j", (expectation, path) => {
   expect(loaded([], { expect: [expectation] })).toMatchObject({ problems: [{ path }] });
+});
+
+test.each([
+  [{ lacks: "file /etc/senario" }, "steps[3].when.lacks"],
+  [{ version: "nwe" }, "steps[3].when.version"],
+  [{ envoy: "web1.b1.example.com", applied: "nwe" }, "steps[3].when.applied"],
+  [{ load_of: "b1", busy: "at most 50%" }, "steps[3]"],
+])("a state that a step waits for is checked like an expected one: %j", (when, path) => {
+  const waiting = { at: "10s", when, do: "publish", on: "b1", says: "new" };
+  expect(loaded([machines, waiting])).toMatchObject({ problems: [{ path }] });
+});
+
+test("the share of machines that are off is that of the whole step", () => {
+  const step = { ...machines, on: ["b1", "b2"], hostname: "web{n}.{name}.example.com", envoys: 3, off: "15%" };
+  const offline = (on: string, count: number) => ({ at: "2m", expect: { on, counts: { offline: count } } });
+  expect(violations([step], { settle: "2m", expect: [offline("b1", 0), offline("b2", 1)] })).toEqual([]);
 });
