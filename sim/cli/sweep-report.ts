@@ -34,7 +34,7 @@ export interface SweepReportOptions {
 const listedMax = 10;
 
 export function figuresOption(): Option {
-  return new Option("--figures <names>", "the columns of a sweep's table, or all; its files have all").argParser(
+  return new Option("--figures <names>", "those that a sweep's table and plots show, or all").argParser(
     (text, before: readonly FigureName[] = []) => [
       ...new Set([...before, ...commaSeparated(text).flatMap(figuresNamed)]),
     ],
@@ -56,8 +56,9 @@ export function reportSweep(
 ): void {
   const { out, output } = options;
   const results = resultsOf(plan, shards);
+  const shown = options.figures ?? usualFigures(results);
   const files = {
-    "sweep.html": () => [sweepPage(results)],
+    "sweep.html": () => [sweepPage(results, shown)],
     "sweep.json": () => [jsonText(results)],
     "points.csv": () => pointsCsv(results),
     "runs.csv": () => runsCsv(results, shards),
@@ -70,7 +71,7 @@ export function reportSweep(
   const last = isWhole
     ? `Plots: ${quoted(join(out, page))}, and beside it ${others.join(", ")}`
     : `This was one of ${plan.shards} shards. Add them up and plot them with: vigosim merge ${quoted(out)}`;
-  if (output === "text") process.stdout.write(sweepText(results, options, failures.length > 0 ? [] : [last]));
+  if (output === "text") process.stdout.write(sweepText(results, shown, failures.length > 0 ? [] : [last]));
   else process.stdout.write(output === "json" ? jsonText(results) : results.points.map(jsonLine).join(""));
   if (results.unfinished.length > 0) process.exitCode = 3;
   if (results.failed > 0) process.exitCode = 1;
@@ -79,8 +80,7 @@ export function reportSweep(
   process.exitCode = 2;
 }
 
-function sweepText(results: SweepResults, { figures }: SweepReportOptions, last: readonly string[]): string {
-  const shown = figures ?? usualFigures(results);
+function sweepText(results: SweepResults, shown: readonly FigureName[], last: readonly string[]): string {
   const listing = { rows: results.points, columns: columnsOf(results, shown), nameOf: pointText, json: () => results };
   const table = listingText(listing, { format: "table", headers: true, paint: withoutColor });
   const troubles = troubleNotes(results);

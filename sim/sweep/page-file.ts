@@ -6,7 +6,8 @@ import { readAssets, singleFilePage } from "../report/single-file.ts";
 import type { SweepResults } from "./results.ts";
 import { columnsOf, generalNotes, legendLines, totalsText, troubleNotes, type Note } from "./wording.ts";
 
-export function sweepPage(results: SweepResults): string {
+/** `shown` are the figures that are plotted until the reader asks for all. */
+export function sweepPage(results: SweepResults, shown: readonly string[]): string {
   const { scenario, command, version, points, figures, unfinished } = results;
   const names = figures.map(({ name }) => name);
   const columns = columnsOf(results, names);
@@ -19,7 +20,7 @@ export function sweepPage(results: SweepResults): string {
 <p class="${results.failed > 0 ? "fail" : ""}">${totalsText(results)}.${runsLeft > 0 ? ` Runs that are not played yet: ${runsLeft}.` : ""}</p>
 <p><code>${command}</code> <span class="quiet">with vigosim ${version}</span></p>
 ${notes.length === 0 ? "" : markup`<ul class="notes" tabindex="0" aria-label="Notes">${notes.map(noteOf)}</ul>`}
-<div id="plots"></div>
+<div id="plots" data-figures="${shown.join(" ")}"></div>
 <h2>All points</h2>
 <p class="quiet">${legendLines(names).join(" ")}</p>
 <div class="scrolls" tabindex="0" role="region" aria-label="All points"><table>

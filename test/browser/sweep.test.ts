@@ -34,14 +34,15 @@ test("each point of a plot gives the command of its worst seed, without a networ
   expect(troubles).toEqual([]);
 });
 
-test("eight lines have eight colors", async () => {
+test("eight lines have eight colors, and --figures chooses the plots", async () => {
   const cwd = sweepFolder();
   typed(
     cwd,
-    "vigosim sweep 'my scenario.yaml' --set bolts=2,3 --set settle=1s,2s,3s,4s,5s,6s,7s,8s --seeds 1..1 --out here",
+    "vigosim sweep 'my scenario.yaml' --set bolts=2,3 --set settle=1s,2s,3s,4s,5s,6s,7s,8s --seeds 1..1 --out here --figures write_worst",
   );
   const { page } = await open({ offline: true });
   await page.goto(`file://${cwd}/here/sweep.html`);
   const swatches = "[...document.querySelectorAll('figure:first-of-type span svg')]";
   expect(await page.evaluate(`new Set(${swatches}.map((one) => getComputedStyle(one).fill)).size`)).toBe(8);
+  expect(await page.locator("#plots h2").allInnerTexts()).toEqual(["write_worst"]);
 });

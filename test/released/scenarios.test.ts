@@ -29,6 +29,13 @@ const leftOut = [
   // These need a row to come in a datagram, ahead of the stream.
   "found/membership/a-leaver-whose-admission-was-undone.yaml",
   "limits/a-cut-names-a-pin.yaml",
+  // This gives its order through a bolt that has been removed, which now refuses it.
+  "found/fleet/a-cut-brings-back-bolts-that-agents-have-forgotten.yaml",
+  // These expect a moving machine to be left out or listed wrongly, or a restored bolt to forget its hand-over.
+  "fleet/left-before-all-arrived.yaml",
+  "fleet/source-lost-after-moved.yaml",
+  "found/restores/a-machine-that-is-restored-on-its-way-is-counted-by-its-first-bolt.yaml",
+  "limits/a-clone-begins-a-drain-and-is-shut-down.yaml",
 ];
 
 test("RL-7 the scenarios of the last release still pass", longTest, async () => {

@@ -177,7 +177,7 @@ export const fleetSteps = [
       const poll = (pauseUs: number): void =>
         simulator.ask(step.on, step.id, drainStatus(server.id).request, (answer) => {
           const state = answer.type === "drain" ? answer.report.state : null;
-          if (state === "active" || leftUs() <= pauseUs) return simulator.recordAnswer(step.id, "not drained");
+          if (leftUs() <= pauseUs) return simulator.recordAnswer(step.id, "not drained");
           const nextUs = Math.min(Math.round(pauseUs * 1.2), pollUs.longest);
           if (state !== "drained") return simulator.after(pauseUs, () => poll(nextUs));
           simulator.after(0, () => {

@@ -7,7 +7,7 @@ import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { figureText } from "../../figures/table.ts";
 import type { Axis } from "../grid.ts";
 import type { Point, SweepResults } from "../results.ts";
-import { pointText, usualFigures } from "../wording.ts";
+import { pointText } from "../wording.ts";
 import { drawPlot, type Figure, type Slice } from "./plot.tsx";
 
 function Plots({ results }: { readonly results: SweepResults }): JSX.Element {
@@ -34,7 +34,7 @@ function Plots({ results }: { readonly results: SweepResults }): JSX.Element {
     choose("axes", order.map((_, at) => order[at === place ? from : at === from ? place : at]?.name).join(" "));
   };
   const names = varied.map(({ name }) => name);
-  const usual = usualFigures(results);
+  const usual = place?.getAttribute("data-figures")?.split(" ") ?? [];
   return (
     <>
       <div class="choices">

@@ -219,9 +219,9 @@ const missingTexts: Readonly<Record<MissingReason, string>> = {
   failing: "Failed on the version",
   silent: "Fell silent after getting the version",
   "too old": "Agent too old for the version",
-  held: "Held (the version arrives when the hold ends)",
-  frozen: "Frozen (the version arrives when the freeze ends)",
-  off: "Offline (the version arrives at the next check-in)",
+  held: "Held at the finish (the version arrives when the hold ends)",
+  frozen: "Frozen at the finish (the version arrives when the freeze ends)",
+  off: "Offline at the finish (the version arrives at the next check-in)",
   pending: "Had yet to run the version",
 };
 
@@ -242,6 +242,8 @@ export function resultLines(rollout: RolloutJson): string[] {
   return [...missingLines(rollout), ...roleLines(rollout)];
 }
 
+const pendingAdvice = "To see which machines lack the version, run vigocli envoys list --pending.";
+
 /** The machines that a finished rollout has left out: their number, and a line for each reason. */
 function missingLines({ missing, unlistedOn }: RolloutJson): string[] {
   const unknown = unlistedOn === undefined ? [] : [unlistedText(unlistedOn)];
@@ -252,14 +254,13 @@ function missingLines({ missing, unlistedOn }: RolloutJson): string[] {
     return names.length === 0 ? [] : `${missingTexts[reason]}: ${names.join(", ")}.`;
   });
   const among = machines > first.length ? ", among them" : "";
-  return [`The rollout finished without ${countText(machines, "machine")}${among}:`, ...lines, ...unknown];
+  const now = unknown.length > 0 ? unknown : [pendingAdvice];
+  return [`The rollout finished without ${countText(machines, "machine")}${among}:`, ...lines, ...now];
 }
 
 function unlistedText(bolts: readonly string[]): string {
-  return (
-    `It is not known whether machines of ${namesText(bolts.slice(0, 5), bolts.length)} were left out. ` +
-    "To see which machines lack the version, run vigocli envoys list --pending."
-  );
+  const names = namesText(bolts.slice(0, 5), bolts.length);
+  return `It is not known whether machines of ${names} were left out. ${pendingAdvice}`;
 }
 
 /** What a running rollout is busy with, and why its failed and silent machines do not halt it. */

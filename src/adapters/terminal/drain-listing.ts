@@ -64,8 +64,10 @@ export function drainHeading(report: Report, name: string): readonly HeadingLine
   for (const { hostname, why } of refused.slice(0, stragglersShown)) lines.push(["straggler", `${hostname}: ${why}`]);
   if (refused.length > stragglersShown)
     lines.push(["straggler", `${refused.length - stragglersShown} more, see -o json`]);
-  const absent = stragglers.filter(({ why }) => why === notArrived).slice(0, absentShown);
+  const named = stragglers.filter(({ why }) => why === notArrived);
+  const absent = named.slice(0, absentShown);
   if (absent.length === 0) return lines;
-  const more = underway > absent.length ? `, ${underway - absent.length} more, see -o json` : "";
+  const where = named.length > absent.length ? ", see -o json" : "";
+  const more = underway > absent.length ? `, ${underway - absent.length} more${where}` : "";
   return [...lines, ["not arrived", `${absent.map(({ hostname }) => hostname).join(", ")}${more}`]];
 }

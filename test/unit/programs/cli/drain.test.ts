@@ -77,6 +77,8 @@ test("waiting ends with 5 at its time, with 3 when interrupted, with 6 when it w
   });
   const gone = await runAt("spanner bolt drain-status west-1", looks({ underway: 9, stragglers: absent }));
   expect(gone.out).toMatch(/not arrived: +db0\.example\.com, .*db4\.example\.com, 4 more, see -o json\n/u);
+  const fresh = await runAt("spanner bolt drain-status west-1", looks({ underway: 9, stragglers: absent.slice(6) }));
+  expect(fresh.out).toMatch(/not arrived: +db6\.example\.com, 8 more\n/u);
   const interrupted = await runAt("spanner bolt drain west-1 --wait", looks({}));
   expect(interrupted.code).toBe(3);
   expect(interrupted.err.includes("continues in the background")).toBe(true);
