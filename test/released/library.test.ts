@@ -25,5 +25,6 @@ test("library.d.txt has every line that it had at the last release", () => {
     "--",
     "test/released/library.d.txt",
   );
-  expect(changes.match(/^-(?!-- ).*/gmu)).toBeNull();
+  // `scenarios` accepts more than it did: it does without the class Stream, which fast-check 5 lacks.
+  expect(changes.match(/^-(?!-- |.* function scenarios\(.*"Stream").*/gmu)).toBeNull();
 });
