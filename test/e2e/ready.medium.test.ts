@@ -41,7 +41,7 @@ let started = "";
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "vigo-ready-"));
-  for (const path of [".ci/ready.mjs", "src/packaging/bundle", "tsconfig.base.json", "src/programs/bin/run.mjs"])
+  for (const path of [".ci/ready.mjs", "src/packaging/bundle", "tsconfig.base.json", "src/programs/bin"])
     cpSync(join(top, path), join(folder, path), { recursive: true });
   put("package.json", '{"name":"tiny","version":"1.0.0","type":"module"}');
   putLock("1.0.0");

@@ -4,7 +4,7 @@
  * the bolt has named.
  *
  *   (none) --lost--> waiting --its moment--> requesting --reply--> connected --usual time--> (none)
- *                       ^------- twice the span ---------'--no reply     '--lost again--> waiting, twice the span
+ *                       ^-- rest of span, or twice it ---'--no reply     '--lost again--> waiting, twice the span
  *                    waiting --usual time--> (none): the usual check-in connects
  */
 import type { Random } from "../kernel/random.ts";
@@ -14,6 +14,8 @@ export interface Reconnect {
   readonly atMs: number;
   /** The span in which the moment was drawn. */
   readonly spanMs: number;
+  /** When that span ends. */
+  readonly endMs: number;
 }
 
 /** `spanMsMax`: the time between two usual check-ins; after a start twice that. */
@@ -30,7 +32,16 @@ export function scheduleReconnect(
   random: Random,
 ): Reconnect {
   const spanMs = Math.min(before === null ? spreadMs : before.spanMs * 2, spanMsMax);
-  return { atMs: nowMs + 1 + random.below(spanMs), spanMs };
+  return { atMs: nowMs + 1 + random.below(spanMs), spanMs, endMs: nowMs + spanMs };
+}
+
+/**
+ * An agent that calls while its bolt is still down takes another moment in the rest of its span. That at most doubles the
+ * rate of calls, because it is done only in the first half. Null later on, when the span is to be doubled.
+ */
+export function retryWithinSpan(before: Reconnect | null, nowMs: number, random: Random): Reconnect | null {
+  const leftMs = (before?.endMs ?? 0) - nowMs;
+  return before === null || 2 * leftMs < before.spanMs ? null : { ...before, atMs: nowMs + 1 + random.below(leftMs) };
 }
 
 /** Cancels the planned request, because any request opens the connection. The span is kept for a repeated loss. */

@@ -43,5 +43,5 @@ export function planStart(boot: AgentBoot, interval: Micros, nowMs: number, rand
   // connect at first as the bolt has planned for.
   const dueMs = usualMs + intervalMs * Math.max(0, Math.ceil((atMs - usualMs) / intervalMs));
   // A repeated loss of the connection doubles the span. A start is no loss, so the span is halved to make up for it.
-  return { dueMs, reconnect: { atMs, spanMs: spanMs / 2 }, heldUntilMs: atMs + answerMs };
+  return { dueMs, reconnect: { atMs, spanMs: spanMs / 2, endMs: nowMs }, heldUntilMs: atMs + answerMs };
 }

@@ -308,6 +308,19 @@ test("EV-13 a lost line is opened again within the span told, later each time, a
   expect(required(harness.agent.deadline(), "it rests") - harness.clock).toBeLessThan(3_000_000);
 });
 
+test("EV-13 agents that call while their bolt is still down are back within the span all the same", () => {
+  const back = Array.from({ length: 200 }, (_, seed) => {
+    const harness = new AgentHarness({ saved: savedAt(firstPlacement(east)), spreadMs: 40_000, seed });
+    harness.next();
+    harness.answer({ ...same, nextMs: 600_000 });
+    const lostAt = harness.clock;
+    harness.agent.onDisconnected();
+    for (harness.next(); harness.clock < lostAt + 13_000_000; harness.next()) harness.end(lost);
+    return harness.clock - lostAt;
+  });
+  expect(Math.max(...back)).toBeLessThan(40_100_000);
+});
+
 test("EV-13 a thousand agents that lose their lines at once come spread, and so do their next check-ins", () => {
   const usual: Micros[] = [];
   const early = Array.from({ length: 1_000 }, (_, seed) => {

@@ -82,7 +82,7 @@ test("EV-13 over a span as long as the interval, no more ask in its first half t
 
 test("EV-13 30,000 agents come back evenly within two intervals, 600 within ten seconds", () => {
   expect([600, 10_000, 11_000, 30_000, 200_000].map((envoys) => spreadOf(envoys, 300_000) / 1_000)).toEqual([
-    10, 100, 125, 570, 570,
+    10, 40, 65, 390, 570,
   ]);
   const saved = savedAt(firstPlacement(east));
   const spreadMs = spreadOf(30_000, intervalMs);

@@ -19,8 +19,8 @@ import type { ReportedFleetOf } from "../../../protocol/machines.ts";
  * The span in ms over which `envoys` agents spread their reconnections, as after a restart of their bolt (EV-13).
  * Opening a connection costs some milliseconds, thirty times as much as a check-in. The span is the sum of two parts.
  *
- * The first part is 10 seconds for each group of agents, and at most one check-in interval. A group has 1,000 agents,
- * which makes 100 connections a second. With an interval of a minute or less, agents are soon back anyway, so a group
+ * The first part is 10 seconds for each group of agents, and at most one check-in interval. A group has 2,500 agents,
+ * which makes 250 connections a second. With an interval of a minute or less, agents are soon back anyway, so a group
  * has only 100.
  *
  * The second part is 15 seconds for each thousand agents beyond the first ten thousand, and at most 0.9 intervals. It
@@ -30,7 +30,7 @@ import type { ReportedFleetOf } from "../../../protocol/machines.ts";
 export function spreadOf(envoys: number, intervalMs: number): number {
   const thousands = Math.ceil(envoys / 1_000);
   const forLargeFleets = Math.min(Math.floor(0.9 * intervalMs), 15_000 * Math.max(0, thousands - 10));
-  const groups = intervalMs <= 60_000 ? Math.ceil(envoys / 100) : thousands;
+  const groups = Math.ceil(envoys / (intervalMs <= 60_000 ? 100 : 2_500));
   return Math.min(intervalMs, 10_000 * groups) + forLargeFleets;
 }
 
