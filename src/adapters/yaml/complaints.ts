@@ -87,7 +87,9 @@ function complaintsOf(issue: Issue, above: Path, root: unknown, known: KnownKeys
   const plain = { path, isKey: false, message: issue.message, ...(value === undefined ? {} : { value }) };
   switch (issue.code) {
     case "unrecognized_keys":
-      return issue.keys.slice(0, wordedMax).map((key) => unknownKey(key, path, issue.message, known.get(issue.keys) ?? []));
+      return issue.keys
+        .slice(0, wordedMax)
+        .map((key) => unknownKey(key, path, issue.message, known.get(issue.keys) ?? []));
     case "invalid_value":
       return [{ ...plain, ...choice(value, issue.values) }];
     case "invalid_union":
@@ -134,7 +136,9 @@ function unionComplaints(
     case "form":
       return closest.issues.slice(0, wordedMax).flatMap((inner) => complaintsOf(inner, path, root, known));
     case "keys":
-      return closest.unknown.slice(0, wordedMax).map((key) => unknownKey(key, path, "This key is not known here.", closest.known));
+      return closest.unknown
+        .slice(0, wordedMax)
+        .map((key) => unknownKey(key, path, "This key is not known here.", closest.known));
     case "kinds":
       return [withoutKind(plain, path, closest.known)];
     case "nothing": {
