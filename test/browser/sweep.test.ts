@@ -2,13 +2,15 @@
 import { expect, test } from "vitest";
 import type { SweepResults } from "../../sim/sweep/results.ts";
 import { faultsOf, sharedBrowser } from "../support/browser.ts";
-import { sweepFolder, typed } from "../support/sweeps.ts";
+import { sweepFolder, sweptScenario, typed } from "../support/sweeps.ts";
 
 const { open } = sharedBrowser();
+/** The runs here end before it would be checked. */
+const withoutExpectation = sweptScenario.replace(/^expect:.*\n/mu, "");
 
 test("each point of a plot gives the command of its worst seed, without a network", async () => {
-  const cwd = sweepFolder();
-  const grid = "--set loss=0,99.9% --set bolts=2,3 --set tier1=10,30s --seeds 1..2";
+  const cwd = sweepFolder(withoutExpectation);
+  const grid = "--set loss=0,99.9% --set bolts=2,3 --set tier1=10,30s --set settle=1s --seeds 1..2";
   const { points } = JSON.parse(
     typed(cwd, `vigosim sweep 'my scenario.yaml' ${grid} --out here -o json`).stdout,
   ) as SweepResults;
@@ -35,10 +37,10 @@ test("each point of a plot gives the command of its worst seed, without a networ
 });
 
 test("eight lines have eight colors, and --figures chooses the plots", async () => {
-  const cwd = sweepFolder();
+  const cwd = sweepFolder(withoutExpectation);
   typed(
     cwd,
-    "vigosim sweep 'my scenario.yaml' --set bolts=2,3 --set settle=61s,62s,63s,64s,65s,66s,67s,68s --seeds 1..1 --out here --figures write_worst",
+    "vigosim sweep 'my scenario.yaml' --set bolts=2,3 --set settle=1s,2s,3s,4s,5s,6s,7s,8s --seeds 1..1 --out here --figures write_worst",
   );
   const { page } = await open({ offline: true });
   await page.goto(`file://${cwd}/here/sweep.html`);

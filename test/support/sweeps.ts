@@ -18,10 +18,10 @@ expect: [{at: 80s, expect: {that: one policy everywhere}}]
 settle: 1m
 `;
 
-/** A folder that has `sweptScenario` as `my scenario.yaml`. */
-export function sweepFolder(): string {
+/** A folder that has the scenario as `my scenario.yaml`. */
+export function sweepFolder(scenario = sweptScenario): string {
   const cwd = tempFolder();
-  writeFileSync(join(cwd, "my scenario.yaml"), sweptScenario);
+  writeFileSync(join(cwd, "my scenario.yaml"), scenario);
   return cwd;
 }
 
