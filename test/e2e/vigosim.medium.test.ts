@@ -123,7 +123,7 @@ test("more agents than fit are refused at once, and clones that do not fit when 
     [enroll(1_000) + clones, "took more than"],
   ]) {
     writeFileSync(file, `name: many\nbolts: {count: 1}\nsteps:\n- {at: 0s, do: found, on: b1}\n${steps}`);
-    const { code, stderr } = await vigosim(["run", file], ["--max-old-space-size=64"]);
+    const { code, stderr } = await vigosim(["run", file], ["--max-old-space-size=64", "--max-semi-space-size=16"]);
     expect({ code, stderr }).toEqual({
       code: 2,
       stderr: expect.stringMatching(new RegExp(`^SCENARIO_LARGE: .*${words}`, "u")) as unknown,
