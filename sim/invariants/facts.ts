@@ -1,6 +1,5 @@
 /** The facts of a run that several invariants rest on: what bolts have confirmed, and which of them may have lost it. */
 import type { Placement } from "../../src/core/fleet-model/placement.ts";
-import { toBase64 } from "../../src/core/kernel/base64.ts";
 import { fromHex } from "../../src/core/kernel/hex.ts";
 import type { BoltId, EnvoyId, RowId } from "../../src/core/kernel/id.ts";
 import { hasDeparted } from "../../src/core/roster/view.ts";
@@ -145,7 +144,7 @@ export function areSevered(a: SimProcess, b: SimProcess): boolean {
 /** The forms of secret bytes in a text: hex, and base64 of either alphabet at each of its three alignments. */
 function secretForms(hex: string): string[] {
   const aligned = [0, 1, 2].map((offset) => {
-    const text = toBase64(fromHex("00".repeat(offset) + hex));
+    const text = fromHex("00".repeat(offset) + hex).toBase64();
     return text.slice(offset === 0 ? 0 : 4, -4);
   });
   return [hex, hex.toUpperCase(), ...aligned, ...aligned.map((text) => text.replaceAll("+", "-").replaceAll("/", "_"))];

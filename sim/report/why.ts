@@ -9,7 +9,6 @@
  * - an event: [atUs, id, parent, bolt, text, did]
  * - the arrival of a message: [atUs, event]
  */
-import { append } from "../../src/core/kernel/collections.ts";
 import {
   acceptField,
   changeAt,
@@ -310,9 +309,7 @@ function faultsSince({ faults }: History, fromUs: number, untilUs: number): Find
 }
 
 function grouped<Item>(items: readonly Item[], keyOf: (item: Item) => string): [string, Item[]][] {
-  const groups = new Map<string, Item[]>();
-  for (const item of items) append(groups, keyOf(item), item);
-  return [...groups];
+  return [...Map.groupBy(items, keyOf)];
 }
 
 function periodText(moments: readonly number[]): string {

@@ -6,7 +6,6 @@ import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
 import { listBytes } from "../../src/core/authors/list.ts";
 import { releaseOf, type Pin } from "../../src/core/authors/release.ts";
 import { signedData, sshFields, type Namespace } from "../../src/core/authors/ssh-signature.ts";
-import { toBase64 } from "../../src/core/kernel/base64.ts";
 import { concat } from "../../src/core/kernel/bytes.ts";
 import { sha256, sha256Hex } from "../../src/core/kernel/digest.ts";
 import { toHex } from "../../src/core/kernel/hex.ts";
@@ -60,7 +59,7 @@ function keyOf(name: KeyName): Key {
   // A security key also signs its flags, of which 1 means touched, and a counter.
   const tail = Uint8Array.from(isFido ? [name === "dan" ? 1 : 0, 0, 0, 0, 7] : []);
   const key: Key = {
-    text: `${type} ${toBase64(blob)}`,
+    text: `${type} ${blob.toBase64()}`,
     sign(bytes, namespace) {
       const data = signedData(bytes, namespace, "sha512");
       const signed = isFido ? concat(sha256(encodeUtf8("ssh:")), tail, sha256(data)) : data;

@@ -24,16 +24,7 @@ import type { KeyHistory } from "../machines/key-history.ts";
 import { isShownAs, shownFacts } from "./machine-facts.ts";
 import { judgePolicyState, policyStateBy } from "./policy-states.ts";
 import { judgePresence } from "./presence.ts";
-import {
-  judgesInCalm,
-  groupBy,
-  lastOf,
-  readingsOf,
-  walksOf,
-  type Reading,
-  type ReadingOf,
-  type Walk,
-} from "./readings.ts";
+import { judgesInCalm, lastOf, readingsOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
 import { judgeAfterOrders, judgeCopies, judgeSources, knownUpTo, type Sourced } from "./sources.ts";
 import type { Span } from "../../world/calm.ts";
 
@@ -217,7 +208,7 @@ function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"envoys", "envoys">>
   if (places.some((place, at) => at > 0 && compare(places[at - 1] ?? place, place) >= 0)) fail("is out of order");
   if (rows.some((row) => fitsFilter(filter, { ...row, machineFacts: shownFacts(row) }) === false))
     fail("has a row that its filter rules out");
-  const listed = groupBy(rows, ({ envoy }) => envoy);
+  const listed = Map.groupBy(rows, ({ envoy }) => envoy);
   const isPlain = sort === "hostname" && Object.values(filter).every((value) => value === null);
   for (const row of rows) judgeRow(evidence, row, view, isPlain);
   // One page from the copies of one bolt is of one moment, at which that bolt can tell the highest row of each machine.

@@ -15,16 +15,7 @@ import type { SentRequest } from "../../invariants/oracle.ts";
 import type { Scene } from "../judge.ts";
 import type { Evidence } from "./fleet-truth.ts";
 import { fitsRequest, judgeSurvivors, witnessedUs, type Due, type Page } from "./kept-journals.ts";
-import {
-  judgesInCalm,
-  groupBy,
-  lastOf,
-  readingsOf,
-  walksOf,
-  type Reading,
-  type ReadingOf,
-  type Walk,
-} from "./readings.ts";
+import { judgesInCalm, lastOf, readingsOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
 import { judgeSources } from "./sources.ts";
 
 /** So many refusals of one kind are written at once. */
@@ -213,13 +204,13 @@ export class JournalJudge {
     const asked = history.requests.filter(({ to }) => to === server);
     const verbOf = ({ request }: SentRequest): string | undefined =>
       (request.type === "journal-record" ? request.draft : simulatedOrder(request))?.verb;
-    const written = groupBy(entries, nameOf);
+    const written = Map.groupBy(entries, nameOf);
     const own = this.#due.filter((due) => due.server === server);
     const kept = own.filter(
       ({ sentUs, atUs }) =>
         !history.rewinds.some((one) => one.server === server && one.toUs <= atUs && sentUs <= one.atUs),
     );
-    for (const [name, due] of groupBy(kept, nameOf)) {
+    for (const [name, due] of Map.groupBy(kept, nameOf)) {
       const isPaced = due.some(
         ({ result, actor }) => (result !== "done" && result !== "partial") || actor?.role === "viewer",
       );
@@ -240,7 +231,7 @@ export class JournalJudge {
     // An order may have two entries, but only one of them says `done`. Questions and dry runs have none.
     const given = asked.map(verbOf);
     const done = entries.filter(({ via, result }) => via === null && result === "done");
-    for (const [verb, { length }] of groupBy(done, (entry) => entry.verb))
+    for (const [verb, { length }] of Map.groupBy(done, (entry) => entry.verb))
       if (length > given.filter((one) => one === verb).length) fail(`has ${verb} more often than it was ordered`);
   }
 

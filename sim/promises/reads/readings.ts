@@ -1,5 +1,4 @@
 /** A reading is a question with its answer. A walk is the pages of a list, each after the one before. */
-import { append } from "../../../src/core/kernel/collections.ts";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { Policy } from "../../../src/core/policy/policy.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
@@ -78,10 +77,4 @@ export function lastOf<Page>(walk: Walk<Page>): Page {
 
 export function spanOf(walk: Walk<Span>): Span {
   return { fromUs: walk[0].fromUs, toUs: lastOf(walk).toUs };
-}
-
-export function groupBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): ReadonlyMap<Key, Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) append(groups, keyOf(item), item);
-  return groups;
 }

@@ -12,7 +12,7 @@ import type { SimProcess } from "../../world/process.ts";
 import { startUsOf, statusBy, takeOutsOf, type Evidence } from "./fleet-truth.ts";
 import type { Acknowledged, KeyHistory } from "../machines/key-history.ts";
 import { cameAlong, judgeGaps, runsOfEnvoy, withoutLosses } from "./moved-runs.ts";
-import { groupBy, lastOf, readingsOf, spanOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
+import { lastOf, readingsOf, spanOf, walksOf, type Reading, type ReadingOf, type Walk } from "./readings.ts";
 import { heirAmong } from "./removed-machines.ts";
 import { judgeSources, type Sourced } from "./sources.ts";
 import type { Span } from "../../world/calm.ts";
@@ -80,7 +80,7 @@ function judgeWalk(evidence: Evidence, walk: Walk<ReadingOf<"runs", "runs">>): v
   if (runs.some((run, at) => at > 0 && compare(runs[at - 1] ?? run, run) >= 0)) fail("is out of order");
   for (const run of runs) judgeReport(evidence, walk, request.query, run, false);
   const nameOf = ({ envoy, startedMs }: Position): string => `${envoy} ${startedMs}`;
-  const listed = groupBy(runs, nameOf);
+  const listed = Map.groupBy(runs, nameOf);
   for (const [run, ...others] of listed.values()) {
     const machine = run && others.length > 0 ? evidence.scene.machines.known.get(run.envoy) : undefined;
     const made = machine?.made.filter(({ startedMs }) => startedMs === run?.startedMs).length ?? Infinity;

@@ -1,30 +1,13 @@
-/** Converts bytes to lower-case hex and back. It is tuned for speed, because every merge converts ids. */
+/** Converts bytes to lower-case hex and back. Every merge reads ids, for which `Uint8Array.fromHex` takes six times as long. */
 import { Bug } from "./assert.ts";
 
-const digitCodes: readonly number[] = Array.from("0123456789abcdef", (digit) => digit.charCodeAt(0));
 /** The value of each character code, or -1. A table is faster than comparisons, which mispredict on random digits. */
 const digitValues = new Int8Array(128).fill(-1);
 for (const one of "0123456789abcdefABCDEF") digitValues[one.charCodeAt(0)] = parseInt(one, 16);
-/** Bytes are converted in parts of the length of an id. */
-const partBytes = 32;
-/** Collects the digits of one part. Making a string of them at once is thirty times as fast as appending each. */
-const codes: number[] = Array.from({ length: 2 * partBytes }, () => 0);
 
 /** Lower-case hex, two digits a byte. */
 export function toHex(bytes: Uint8Array): string {
-  let text = "";
-  for (let from = 0; from < bytes.length; from += partBytes) text += partHex(bytes, from);
-  return text;
-}
-
-function partHex(bytes: Uint8Array, from: number): string {
-  let length = 0;
-  for (let at = from; at < bytes.length && length < codes.length; at++) {
-    const byte = bytes[at] ?? 0;
-    codes[length++] = digitCodes[byte >> 4] ?? 0;
-    codes[length++] = digitCodes[byte & 15] ?? 0;
-  }
-  return String.fromCharCode(...(length === codes.length ? codes : codes.slice(0, length)));
+  return bytes.toHex();
 }
 
 /** The bytes of lower- or upper-case hex. Throws `Bug` on anything else: check outside input first. */

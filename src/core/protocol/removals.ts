@@ -4,7 +4,6 @@
  */
 import { base64Decode } from "@bufbuild/protobuf/wire";
 import type { RemovalPage } from "../fleet-model/removal-page.ts";
-import { toBase64 } from "../kernel/base64.ts";
 import { concat } from "../kernel/bytes.ts";
 import type { EnvoyId, RowId } from "../kernel/id.ts";
 import { settingPrefixes } from "../kernel/stored-settings.ts";
@@ -81,7 +80,7 @@ export function pageSetting(
   slot: number,
   { payload, signature }: RemovalPage,
 ): { readonly type: "setting"; readonly name: string; readonly value: string } {
-  return { type: "setting", name: `${settingPrefixes.removals}${slot}`, value: toBase64(concat(signature, payload)) };
+  return { type: "setting", name: `${settingPrefixes.removals}${slot}`, value: concat(signature, payload).toBase64() };
 }
 
 /** The slot of the page in a setting of this name; null for any other setting. */

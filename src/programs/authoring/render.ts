@@ -121,7 +121,7 @@ export async function renderResource(
 function hiderOf(secrets: readonly string[]): (text: string) => string {
   const spellings = secrets.flatMap((value) => [withinJson(value), value.trim()]).filter((value) => value !== "");
   const sorted = [...new Set([hiddenText, ...spellings])].sort((a, b) => b.length - a.length);
-  const any = new RegExp(sorted.map((text) => text.replaceAll(/[$()*+.?[\\\]^{|}]/gu, "\\$&")).join("|"), "gu");
+  const any = new RegExp(sorted.map((text) => RegExp.escape(text)).join("|"), "gu");
   return (text) => text.replaceAll(any, hiddenText);
 }
 
