@@ -14,10 +14,19 @@ interface Locked {
 
 type Component = Readonly<Record<string, unknown>> & { readonly "bom-ref": string };
 
+const atomicTerms = `libatomic
+
+Copyright Free Software Foundation, Inc. It is under the GNU General Public License, version 3 or later, with the GCC
+Runtime Library Exception 3.1. The file is unchanged from Debian's package libatomic1, whose source is the package gcc.
+`;
+
 export function makeLicenses(build: Build): void {
   const node = readFileSync(join(ownNode(build), "LICENSE"), "utf8");
   const libraries = readFileSync(join(build.run, "LICENSES"), "utf8");
-  put(join(build.out, "LICENSES"), `${libraries}\n${"-".repeat(80)}\n\nNode.js ${nodeVersion}\n\n${node}`);
+  put(
+    join(build.out, "LICENSES"),
+    [libraries, `Node.js ${nodeVersion}\n\n${node}`, atomicTerms].join(`\n${"-".repeat(80)}\n\n`),
+  );
 }
 
 /** `debianPackages` are the paths of the Debian packages in the images. */

@@ -5,6 +5,7 @@ import { gzipSync } from "node:zlib";
 import type { Processor } from "../programs/admin-api/bootstrap/agent-files.ts";
 import { agentUnit, tokenFileUnit } from "../programs/admin-api/bootstrap/agent-unit.ts";
 import { architectures, programFolders, put, runTool, sourceText, type Build, type Program } from "./build.ts";
+import { putLibatomic } from "./carried-node.ts";
 import { completionScript } from "./completion-scripts.ts";
 import { helpTree } from "./help-tree.ts";
 import { manPage } from "./man-page.ts";
@@ -48,12 +49,16 @@ export function makeServerDeb(build: Build, processor: Processor): void {
 }
 
 export function makeAgentDeb(build: Build, processor: Processor, singleFile: string): void {
-  makePackage(build, "vigo", processor, (root) => cpSync(singleFile, join(root, "usr/bin/vigo")));
+  makePackage(build, "vigo", processor, (root) => {
+    cpSync(singleFile, join(root, "usr/bin/vigo"));
+    putLibatomic(build, processor, join(root, "usr/lib/vigo"));
+  });
 }
 
 export function makeCliDeb(build: Build, processor: Processor, singleFile: string): void {
   makePackage(build, "vigocli", processor, (root) => {
     cpSync(singleFile, join(root, "usr/lib/vigocli/vigocli"));
+    putLibatomic(build, processor, join(root, "usr/lib/vigocli"));
     put(join(root, "usr/bin/vigocli"), sourceText(build, "debian/vigocli/launcher"), 0o755);
   });
 }

@@ -5,8 +5,8 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import type { Processor } from "../programs/admin-api/bootstrap/agent-files.ts";
-import { architectures, cached, put, runTar, runTool, sourceText, type Build } from "./build.ts";
-import { withoutInternet } from "./pinned.ts";
+import { basePackages } from "./base-packages.ts";
+import { architectures, put, runTar, runTool, sourceText, type Build } from "./build.ts";
 import { putServer } from "./server-tree.ts";
 
 const applets = "cat chmod cp df env grep head hostname id kill ln ls mkdir mv ps rm sed sh sleep tail tar tr vi";
@@ -15,38 +15,6 @@ const user = 1530;
  * These folders belong to the server's user, because a new volume gets the owner of the folder that it is mounted on.
  */
 const volumes = ["srv/bolt1", "srv/bolt2", "srv/bolt3", "srv/vigo"];
-
-/**
- * Downloads the Debian packages of the image and returns their paths. It uses this machine's apt sources, and leaves
- * the state of apt alone.
- */
-export function basePackages({ cache }: Build, processor: Processor): string[] {
-  const architecture = architectures[processor];
-  const folder = cached(join(cache, `debian-${architecture}`), (into) => {
-    const state = join(into, "state");
-    mkdirSync(join(state, "partial"), { recursive: true });
-    const settings = [
-      `APT::Architecture=${architecture}`,
-      `APT::Architectures=${architecture}`,
-      "APT::Sandbox::User=root",
-      `Dir::State::Lists=${state}`,
-      `Dir::Cache=${state}`,
-      "Dir::State::Status=/dev/null",
-      "Acquire::Retries=0",
-      "Acquire::http::Timeout=20",
-      "Acquire::Languages=none",
-    ];
-    const apt = (...words: string[]): string =>
-      runTool(["apt-get", "-qq", ...settings.flatMap((one) => ["-o", one]), ...words], into, withoutInternet);
-    apt("update");
-    apt("download", "base-files", "busybox", "libatomic1", "libc6", "libgcc-s1", "libstdc++6");
-    // The package gcc-N-base has the licenses of libatomic, libgcc and libstdc++.
-    const gcc = readdirSync(into).find((name) => name.startsWith("libgcc")) ?? "";
-    apt("download", `${runTool(["dpkg-deb", "--field", gcc, "Source"], into).split(/\s/u)[0] ?? ""}-base`);
-    rmSync(state, { recursive: true });
-  });
-  return readdirSync(folder).map((name) => join(folder, name));
-}
 
 /** An image tag cannot contain a plus sign. */
 function tagOf({ version }: Build): string {

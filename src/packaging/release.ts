@@ -5,9 +5,10 @@ import { agentFileName, type Processor } from "../programs/admin-api/bootstrap/a
 import { makeAgentPackage } from "../programs/server/agent-package.ts";
 import { makeAptRepository } from "./apt-repository.ts";
 import { buildFailed, put, runTool, type Build } from "./build.ts";
+import { basePackages } from "./base-packages.ts";
 import { makeChecksums, makeLicenses, makeSbom } from "./contents.ts";
 import { makeAgentDeb, makeCliDeb, makeServerDeb, preparePackages } from "./debian-package.ts";
-import { basePackages, makeCompose, makeImage } from "./image.ts";
+import { makeCompose, makeImage } from "./image.ts";
 import { manualHtml, manualPath } from "./manual/manual.ts";
 import { pinned } from "./pinned.ts";
 import { findSigningKey, putKeyring, sign, trySigning, type SigningKey } from "./signing.ts";
@@ -62,8 +63,9 @@ async function makeFiles(build: Build & ReleaseOptions, key: SigningKey | null):
   // Downloads come first, so that a machine without internet fails at once.
   onStep(`downloads that are not in ${build.cache}`);
   for (const processor of processors) pinned(build.cache, `node-linux-${processor}`);
+  const fromDebian = processors.flatMap((processor) => basePackages(build, processor));
   const hasImage = build.parts.includes("image");
-  makeSbom(build, hasImage ? processors.flatMap((processor) => basePackages(build, processor)) : []);
+  makeSbom(build, hasImage ? fromDebian : []);
   makeLicenses(build);
   put(join(build.out, "manual.html"), manualHtml(build.checkout, build.run));
   if (build.parts.includes("npm")) makeNpmPackage(build);

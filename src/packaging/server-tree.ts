@@ -3,7 +3,7 @@ import { cpSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { agentFileName, agentKinds, type Processor } from "../programs/admin-api/bootstrap/agent-files.ts";
 import { programFolders, put, type Build, type Program } from "./build.ts";
-import { pinned } from "./pinned.ts";
+import { putLibatomic, putNode } from "./carried-node.ts";
 
 export const serverPrograms: readonly Program[] = ["vigosrv", "vigocli", "vigolicense", "vigosim"];
 
@@ -17,7 +17,8 @@ export function putServer(build: Build, processor: Processor, root: string): voi
   cpSync(build.run, join(root, run), { recursive: true, filter });
   cpSync(join(build.checkout, "scenarios"), join(root, home, "scenarios"), { recursive: true });
   cpSync(join(build.checkout, "docs", "schemas"), join(root, home, "docs", "schemas"), { recursive: true });
-  cpSync(join(pinned(build.cache, `node-linux-${processor}`), "bin", "node"), join(root, home, "node"));
+  putNode(build, processor, join(root, home, "node"), home);
+  putLibatomic(build, processor, join(root, home));
   put(join(root, home, "package.json"), '{ "type": "module" }\n');
   const agents = agentKinds.map((kind) => agentFileName(build.version, kind));
   for (const name of readdirSync(build.out)) {

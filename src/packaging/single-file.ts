@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { buildSync } from "esbuild";
 import type { Processor } from "../programs/admin-api/bootstrap/agent-files.ts";
 import { programFolders, put, runTar, runTool, type Build } from "./build.ts";
+import { libatomic, putLibatomic, putNode } from "./carried-node.ts";
 import { pinned } from "./pinned.ts";
 
 /** The folder of the pinned Node release for the processor of this machine. */
@@ -16,6 +17,9 @@ export function makeSingleFile(build: Build, name: "vigo" | "vigocli", processor
   const folder = join(build.work, `${name}-${processor}`);
   const node = join(ownNode(build), "bin", "node");
   put(join(folder, "name"), name);
+  // The agent lies in a folder of its own, whereas vigocli may be started in one that other users can write to.
+  putNode(build, processor, join(folder, "node"), `${name === "vigo" ? "$ORIGIN:" : ""}/usr/lib/${name}`);
+  putLibatomic(build, processor, folder);
   buildSync({
     absWorkingDir: build.checkout,
     entryPoints: ["src/packaging/single-launcher.ts"],
@@ -25,7 +29,7 @@ export function makeSingleFile(build: Build, name: "vigo" | "vigocli", processor
   });
   const config = {
     main: "main.cjs",
-    executable: join(pinned(build.cache, `node-linux-${processor}`), "bin", "node"),
+    executable: "node",
     output: name,
     disableExperimentalSEAWarning: true,
     // NODE_OPTIONS is meant for the machine's own Node.
@@ -44,7 +48,16 @@ export function makeSingleFile(build: Build, name: "vigo" | "vigocli", processor
   chmodSync(file, 0o755);
   copyFileSync(join(build.out, "LICENSES"), join(folder, "LICENSES"));
   const archive = join(build.out, `${name}-${build.version}-linux-${processor}.tgz`);
-  runTar(build, folder, ["--format=ustar", "-I", build.quick ? "gzip -1" : "gzip", "-cf", archive, name, "LICENSES"]);
+  runTar(build, folder, [
+    "--format=ustar",
+    "-I",
+    build.quick ? "gzip -1" : "gzip",
+    "-cf",
+    archive,
+    name,
+    libatomic,
+    "LICENSES",
+  ]);
   return file;
 }
 

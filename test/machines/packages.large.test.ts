@@ -26,7 +26,7 @@ test.skipIf(!canRunSystemd)("packages install, and take an agent over", async ()
   const sbom = readFileSync(`${release}/sbom.cdx.json`, "utf8");
   for (const name of ["generic/node", "npm/fastify", "npm/preact"]) expect(sbom).toContain(`pkg:${name}@`);
   expect(sbom).not.toContain("vitest");
-  expect(readFileSync(`${release}/LICENSES`, "utf8")).toMatch(/node_modules\/preact\/LICENSE.*Node\.js 24/su);
+  expect(readFileSync(`${release}/LICENSES`, "utf8")).toMatch(/node_modules\/preact\/LICENSE.*Node\.js 26/su);
 
   const sh = shellOf(await disk.boot(new Network(1).machines[0]?.namespace));
   // The database of dpkg is empty here, and a host that is a container forbids services.

@@ -26,7 +26,7 @@ const three = ["east", "west", "north"];
 const keys = "/home/ada/vigo-keys/example-prod";
 
 /** The database of dpkg is empty on these machines, although they have the files of these packages. */
-const basePackages = ["libatomic1", "libc6", "libgcc-s1", "libstdc++6", "passwd"].map(
+const basePackages = ["libc6", "libgcc-s1", "libstdc++6", "passwd"].map(
   (name) =>
     `Package: ${name}\nStatus: install ok installed\nVersion: 9\nArchitecture: all\nMaintainer: -\nDescription: -\n`,
 );

@@ -111,17 +111,6 @@ is_announced() {
 starts() {
   \${node:+"$node"} "$1/$main" --version >/dev/null
 }
-# Node needs this library, which minimal systems lack. If it cannot be installed, the start says so.
-install_libatomic() {
-  ldd "$1" 2>/dev/null | grep -q 'libatomic.*not found' || return 0
-  echo "bootstrap: installing libatomic, which the agent needs" >&2
-  if command -v apt-get >/dev/null; then
-    apt-get -qq update || true
-    DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=300 install libatomic1 || true
-  else
-    dnf -qy install libatomic || true
-  fi </dev/null >&2
-}
 # Renamed first, so that no half of a release stays under its digest.
 discard() {
   [ -e "$1" ] || return 0
@@ -142,9 +131,8 @@ fetch_release() {
   trap 'rm -rf "$work"' EXIT
   mkdir "$work/release"
   tar -xzf "$part" -C "$work/release" || fail "the agent cannot be unpacked; see: df -h $prefix"
-  advice="without Node (--runtime node) it needs glibc 2.28, libstdc++, libatomic and a --prefix that is not mounted noexec"
+  advice="without Node (--runtime node) it needs glibc 2.28, libstdc++ and a --prefix that is not mounted noexec"
   [ -z "$node" ] || advice="install another release of Node, or do without it: --runtime bundled"
-  [ -n "$node" ] || install_libatomic "$work/release/$main"
   starts "$work/release" || fail "the agent does not start here; $advice"
   find "$work/release" -type f -exec sync {} +
   discard "$release"

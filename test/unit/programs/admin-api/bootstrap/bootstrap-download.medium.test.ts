@@ -184,17 +184,6 @@ test("a Node outside of engines is not taken", async () => {
     expect([version, await isTaken(version)]).toEqual([version, semver.satisfies(version, engines.node)]);
 });
 
-test("a machine that lacks libatomic gets it before the bundled agent is started", async () => {
-  const { at, give, run } = await site([agentOf("linux-x64")]);
-  give("apt-get", `echo "$@" >>${at("asked")}`);
-  give("ldd", "echo libatomic.so.1 '=> /lib/libatomic.so.1'");
-  expect(await run()).not.toContain("libatomic");
-  rmSync(at("opt"), { recursive: true });
-  give("ldd", "echo libatomic.so.1 '=> not found'");
-  expect(await run()).toContain("linux-x64 enroll");
-  expect(readFileSync(at("asked"), "utf8")).toMatch(/^-qq update\n.* install libatomic1\n$/u);
-});
-
 test("the line ends with 0 only when the machine is enrolled", async () => {
   const files = [agentOf("linux-x64", '[ "$1" != enroll ] || exit 5')];
   const { app, at, give, runLine, url } = await site(files);
