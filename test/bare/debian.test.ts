@@ -67,7 +67,8 @@ describe.each(["bookworm", "trixie"] as const)("%s", (suite) => {
 
     const passphrase = "--passphrase-file /mnt/passphrase";
     east(`umask 077; echo correct horse battery > /mnt/passphrase; vigocli backup create /mnt/backup ${passphrase}`);
-    const laptop = `tar -xzf /mnt/first/vigocli-*-${ownProcessor}.tgz; ./vigocli`;
+    const library = "install -D -t /usr/lib/vigocli libatomic.so.1";
+    const laptop = `tar -xzf /mnt/first/vigocli-*-${ownProcessor}.tgz; ${library}; ./vigocli`;
     web(`${laptop} backup verify /mnt/backup ${passphrase}`);
     east = await site.boot("east", suite, "new");
     east(`${install("vigosrv", "next")}; systemctl stop vigosrv`);
