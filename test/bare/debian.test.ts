@@ -2,15 +2,7 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
-import { pinned } from "../../src/packaging/pinned.ts";
-import {
-  bootstrapLine,
-  downloads,
-  ownProcessor,
-  runningAgents,
-  versionIn,
-  type RootShell,
-} from "../support/built-release.ts";
+import { bootstrapLine, ownProcessor, runningAgents, versionIn, type RootShell } from "../support/built-release.ts";
 import { releases, requireReleases, Site } from "./site.ts";
 
 const slowly = { interval: 2_000 };
@@ -110,7 +102,7 @@ describe.each(["bookworm", "trixie"] as const)("%s", (suite) => {
 
   test("a server of a released checkout and the agent of its /bootstrap become packages", async () => {
     const site = new Site(["east"]);
-    cpSync(join(pinned(downloads, `node-linux-${ownProcessor}`), "bin", "node"), join(site.shared, "node"));
+    site.shareNode();
     cpSync("test/released/91571c5/programs.tar.gz", join(site.shared, "programs.tar.gz"));
     let sh = await site.boot("east", suite);
     const unit = "/etc/systemd/system/fleet.service";

@@ -27,7 +27,7 @@ async function enrolledMachine(suite: Suite): Promise<{ sh: RootShell; publish: 
   for (const path of programs) cpSync(path, join(site.shared, path), { recursive: true, dereference: true });
   for (const path of crates.map((name) => `configcrates/${name}.vgo`))
     cpSync(join("docs/examples", path), join(site.shared, "stacks", path));
-  cpSync(process.execPath, join(site.shared, "node"));
+  site.shareNode();
   const sh = await site.boot("db1", suite);
   sh(`echo 'deb [trusted=yes] file:/mnt/debs ./' > /etc/apt/sources.list
     echo force-unsafe-io > /etc/dpkg/dpkg.cfg.d/quick

@@ -1,7 +1,8 @@
 /** Machines made by debootstrap, with systemd and curl and nothing else, on a network that leads nowhere. */
 import { chmodSync, cpSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { cached, runTool } from "../../src/packaging/build.ts";
+import { cached, runTool, type Build } from "../../src/packaging/build.ts";
+import { putLibatomic, putNode } from "../../src/packaging/carried-node.ts";
 import { parts } from "../../src/packaging/release.ts";
 import { processors } from "../../src/programs/admin-api/bootstrap/agent-files.ts";
 import { checkoutOf } from "../released/releases.ts";
@@ -68,6 +69,13 @@ export class Site {
   share(name: string, release: string): void {
     const filter = (path: string): boolean => !/\.(?:tar|tgz)$/u.test(path) || path.includes("/vigocli-");
     cpSync(release, join(this.shared, name), { recursive: true, filter });
+  }
+
+  /** Puts the pinned Node at /mnt/node, with the library that bare machines lack. */
+  shareNode(): void {
+    const build = { cache: downloads } as Build;
+    putNode(build, ownProcessor, join(this.shared, "node"), "/mnt");
+    putLibatomic(build, ownProcessor, this.shared);
   }
 
   /** Cuts the power first if it runs. With another `disk` it is another machine under the same name. */
