@@ -56,7 +56,10 @@ export function scenarioArbitrary(
 
     shrink(_value: Scenario, context: unknown): IteratorObject<FastCheck.Value<Scenario>> {
       // fast-check hands back what came with the value.
-      return context === undefined ? [].values() : smallerThan(context as Descent);
+      const smaller = context === undefined ? [].values() : smallerThan(context as Descent);
+      // Before version 5, fast-check wants its own class around an iterator.
+      const { Stream } = fc as { readonly Stream?: new (values: typeof smaller) => typeof smaller };
+      return Stream === undefined ? smaller : new Stream(smaller);
     }
   }
   return new Scenarios();

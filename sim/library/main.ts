@@ -1,4 +1,5 @@
 /** The functions of `vigo-spanner/sim`, the simulator as a library (docs/reference/library.md). Importing it does nothing. */
+import "./require-node.ts";
 import type * as FastCheck from "fast-check";
 import { contentText } from "../scenario/content-text.ts";
 import { scenarioArbitrary } from "./arbitrary.ts";

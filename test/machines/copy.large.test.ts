@@ -233,7 +233,6 @@ test.skipIf(!canMount)(
     await order(primary, "config publish --yes");
     await until("the standby notes runs of its own", () => own.noted.length > 1);
     await pair.kill(primary);
-    // A copy is read: the packaged binding keeps its lock after close() until its statements are collected.
     const snapshot = tempFolder();
     cpSync(join(primary.dataDir, "db"), snapshot, { recursive: true });
     const database = new DatabaseSync(join(snapshot, "vigo.db"));

@@ -14,7 +14,7 @@ interface Locked {
   readonly engines?: { readonly node?: string };
 }
 
-/** Their scripts fetch or build a binary, or print advice; the server needs the first one alone. */
+/** Their scripts fetch or build a binary, or print advice. */
 const withScripts = ["esbuild", "protobufjs"];
 
 /** What is wrong with a manifest and the lock file beside it. */

@@ -37,7 +37,7 @@ function joinDeclarations(): string {
       paths.includes(join(dirname(path), `${from}.d.ts`)) ? "" : line,
     ),
   );
-  const joined = texts.join("\n").replace(ofFastCheck, "");
+  const joined = texts.join("\n").replace(ofFastCheck, "").replace('import "./require-node.ts";\n', "");
   const foreign = /^import .*|\bimport\(".*?"\)|^\/\/\/ <reference .*/mu.exec(joined);
   if (foreign !== null) throw new Error(`The types of ${folder}/main.ts must stand alone, and have ${foreign[0]}`);
   return `${excuse}${ofFastCheck}${joined}`;

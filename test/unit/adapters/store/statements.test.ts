@@ -1,11 +1,11 @@
-/** The SQL of the store, as each binding is given it. */
+/** The SQL of the store, as node:sqlite is given it. */
 import { expect, test } from "vitest";
 import { envoyIdOf } from "../../../../src/core/kernel/id.ts";
 import type { Connection } from "../../../../src/adapters/sqlite/connection.ts";
 import { loadRuns } from "../../../../src/adapters/sqlite/runs.ts";
 import { queries, statements } from "../../../../src/adapters/sqlite/schema.ts";
 
-/** `?1`, `:name`, `@name`, `$name`: some bindings want an object for these, and releases of one differ in which. */
+/** `?1`, `:name`, `@name`, `$name`: node:sqlite wants an object for these, and its releases differ in which. */
 const named = /\?\d|[:@$]\w/u;
 
 test("no statement numbers or names the places of its values", () => {
