@@ -3,8 +3,7 @@ import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { shippedFolder } from "../../sim/host/files.ts";
-import { loadScenario } from "../../sim/scenario/load.ts";
+import { openScenarios, shippedFolder } from "../../sim/host/files.ts";
 import { runProgram } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { longTest } from "../support/timeouts.ts";
@@ -68,8 +67,9 @@ function scenariosIn(folder: string): (readonly [content: string, path: string])
     .filter((name) => name.endsWith(".yaml") && !leftOut.some((start) => name.startsWith(start)))
     .map((name) => {
       const path = join(folder, name);
-      const loaded = loadScenario(read(name), path);
-      if (!loaded.ok) throw new Error(`${name} does not load: ${JSON.stringify(loaded.problems)}`);
+      const opened = openScenarios([path]);
+      const [loaded] = opened.files;
+      if (loaded === undefined) throw new Error(`${name} does not load: ${JSON.stringify(opened)}`);
       const played = JSON.stringify({
         ...loaded.scenario,
         about: null,
