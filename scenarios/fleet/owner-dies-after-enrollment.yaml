@@ -7,7 +7,7 @@ steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
   - {at: 60s, do: enroll, on: b1, envoys: 1, hostname: web1.b2.example.com}
-  - {at: 60s5ms, fault: lost-answer, envoys: "*", says: same, until: 90s}
+  - {at: 60s8ms, fault: lost-answer, envoys: "*", says: same, until: 90s}
   - {at: 60s100ms, fault: power-cut, bolt: b2, until: 3h}
   - {at: 5m, do: takeover, on: b1, bolt: b2}
 expect:
