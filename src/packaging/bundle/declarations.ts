@@ -37,7 +37,11 @@ function joinDeclarations(): string {
       paths.includes(join(dirname(path), `${from}.d.ts`)) ? "" : line,
     ),
   );
-  const joined = texts.join("\n").replace(ofFastCheck, "").replace('import "./require-node.ts";\n', "");
+  // An own module that is imported only for its effect gives no type.
+  const joined = texts
+    .join("\n")
+    .replace(ofFastCheck, "")
+    .replaceAll(/^import "\.\/.*";\n/gmu, "");
   const foreign = /^import .*|\bimport\(".*?"\)|^\/\/\/ <reference .*/mu.exec(joined);
   if (foreign !== null) throw new Error(`The types of ${folder}/main.ts must stand alone, and have ${foreign[0]}`);
   return `${excuse}${ofFastCheck}${joined}`;
