@@ -57,7 +57,3 @@ export const revokedName = {
 export function bytesOfHex(hex: string): Uint8Array {
   return new Uint8Array(Buffer.from(hex, "hex"));
 }
-
-export function hexOfBytes(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString("hex");
-}

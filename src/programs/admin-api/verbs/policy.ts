@@ -20,7 +20,8 @@ import { lineDiffs } from "../questions/line-diffs.ts";
 import { findMachine } from "../questions/named-machine.ts";
 import type { RequestTools, Warned } from "../server-parts.ts";
 import { answer, serverVerb, verb } from "../verb.ts";
-import { bytesOfHex, hexOfBytes } from "../words.ts";
+import { toHex } from "../../../core/kernel/hex.ts";
+import { bytesOfHex } from "../words.ts";
 import { askedBolt, cursor, dryRun, noInput, unconfirmed } from "./fields.ts";
 import { pausesBriefSchema } from "../../../adapters/status/pause-json.ts";
 import { commitPattern, joinComment } from "../../../core/protocol/version-comment.ts";
@@ -583,7 +584,7 @@ export const policyVerbs = {
     output: answer("policy-file", { bytes: z.string().nullable().describe("As hex; null if this bolt lacks it.") }),
     answer: async (input, { policyFiles }) => {
       const bytes = await policyFiles.read(input);
-      return { answer: "policy-file" as const, bytes: bytes && hexOfBytes(bytes) };
+      return { answer: "policy-file" as const, bytes: bytes && toHex(bytes) };
     },
   }),
   "config-pull": verb({

@@ -14,7 +14,7 @@ import { quoted } from "../../../core/kernel/text.ts";
 import { changedTexts } from "../../../core/policy/changed-texts.ts";
 import { encodePolicy } from "../../../core/policy/codec.ts";
 import { versionNotHere } from "../../../core/protocol/policy.ts";
-import { hexOfBytes } from "../../admin-api/words.ts";
+import { toHex } from "../../../core/kernel/hex.ts";
 import { diffText, serverReader } from "../policy/policy-diff.ts";
 import { showPublished, reaches, type Published, type PublishOptions } from "../policy/publish-output.ts";
 import type { Session } from "../session.ts";
@@ -53,7 +53,7 @@ export async function init(session: Session, options: InitOptions): Promise<void
     });
   const send = async (draft: Draft, dryRun: boolean): Promise<Published> => {
     const input = {
-      policy: hexOfBytes(encodePolicy(draft)),
+      policy: toHex(encodePolicy(draft)),
       message: options.message || "authors: on",
       after: live.tree,
       dryRun,

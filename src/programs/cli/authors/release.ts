@@ -25,7 +25,7 @@ import { LivePolicy, policyDigest } from "../../../core/policy/live.ts";
 import type { Policy } from "../../../core/policy/policy.ts";
 import { planChanged } from "../../../core/protocol/policy.ts";
 import type { Rollback } from "../../../core/roster/row.ts";
-import { hexOfBytes } from "../../admin-api/words.ts";
+import { toHex } from "../../../core/kernel/hex.ts";
 import { sendFiles } from "../policy/folder-publish.ts";
 import { serverReader } from "../policy/policy-diff.ts";
 import {
@@ -100,7 +100,7 @@ export async function release(session: Session, order: ReleaseOrder): Promise<Pu
   // Sends a policy to the bolt. The list of changes in its answer is replaced by one computed here, because the author
   // must not depend on the bolt to learn what is being signed.
   const send = async (policy: Policy, more: object): Promise<Published> => {
-    const known = { ...input, policy: hexOfBytes(encodePolicy(policy)), ...more };
+    const known = { ...input, policy: toHex(encodePolicy(policy)), ...more };
     const newer = rollback === undefined ? undefined : { rollback };
     const answer = await session.ask("config-release", { ...known, ...options.git, ...newer });
     return withWarnings({ ...answer, ...policyDifference(live.policy, draft) }, order.warned ?? {});
@@ -254,6 +254,6 @@ async function signedDryRun(
     );
   return {
     on: hostname,
-    onSigning: hexOfBytes(encodeSigning({ lists: [], release: signDuty(session.host, duty, signers), salt })),
+    onSigning: toHex(encodeSigning({ lists: [], release: signDuty(session.host, duty, signers), salt })),
   };
 }

@@ -9,7 +9,7 @@ import { pinText } from "../../../core/authors/release.ts";
 import { relationOf } from "../../../core/authors/position.ts";
 import { required } from "../../../core/kernel/assert.ts";
 import { encodePolicy } from "../../../core/policy/codec.ts";
-import { hexOfBytes } from "../../admin-api/words.ts";
+import { toHex } from "../../../core/kernel/hex.ts";
 import { reaches, showPublished, type PublishOptions } from "../policy/publish-output.ts";
 import type { Session } from "../session.ts";
 import { awaitBriefly } from "../standby/pair-session.ts";
@@ -38,7 +38,7 @@ export async function restore(session: Session, options: PublishOptions): Promis
   const { policy, warned } = readOwnStacks(folder);
   const draft = draftOf(policy, lists, Math.max(session.host.nowMs(), known.number + 1));
   if (options.dryRun) {
-    const planned = await session.ask("authors-init", { policy: hexOfBytes(encodePolicy(draft)), dryRun: true });
+    const planned = await session.ask("authors-init", { policy: toHex(encodePolicy(draft)), dryRun: true });
     return void showPublished(session, withWarnings(planned, warned));
   }
   const duties = dutiesOf(draft.signing);

@@ -12,7 +12,7 @@ import { filesOf } from "../../../core/policy/file-source.ts";
 import type { Policy } from "../../../core/policy/policy.ts";
 import type { FileSource } from "../../../core/policy/resource.ts";
 import { sourceChanged } from "../../../core/rooms/policy/refusals.ts";
-import { hexOfBytes } from "../../admin-api/words.ts";
+import { toHex } from "../../../core/kernel/hex.ts";
 import { readOwnStacks } from "../authors/live.ts";
 import { refusalIn, type Session } from "../session.ts";
 import { serverReader } from "./policy-diff.ts";
@@ -34,7 +34,7 @@ export async function publishFromHere(
   const { policy, warned } = readOwnStacks(path);
   const folder = `${session.host.hostname}:${path}`.slice(0, 300);
   const input = {
-    policy: hexOfBytes(encodePolicy(policy)),
+    policy: toHex(encodePolicy(policy)),
     folder,
     message,
     leaveBehind,
@@ -93,7 +93,7 @@ export async function sendFiles(
   const send = async (file: FileSource): Promise<void> => {
     const bytes = await readFile(file);
     if (bytes === null) throw new Refused(sourceChanged(file.path));
-    const input = isBase64 ? { bytes: Buffer.from(bytes).toString("base64"), isBase64 } : { bytes: hexOfBytes(bytes) };
+    const input = isBase64 ? { bytes: Buffer.from(bytes).toString("base64"), isBase64 } : { bytes: toHex(bytes) };
     await session.ask("config-upload", input);
   };
   for (let roomBytes: number = batchLimits.firstBytes; files.length > 0;) {
