@@ -135,9 +135,14 @@ function whyNotServed(inquiry: Inquiry, sinceUs: number, event: number): Finding
 
 /**
  * Findings about closed streams. A bolt does not try a stream that it knows to be closed, so no lost message shows it.
+ * The peer may know that a moment sooner.
  */
 function closedStreams({ history, who, bolt, atUs }: Inquiry, peers: readonly string[]): Finding[] {
-  const link = (peer: string): Change[] | undefined => history.states[bolt]?.links[history.bolts.indexOf(peer)];
+  const link = (peer: string): Change[] | undefined => {
+    const other = history.bolts.indexOf(peer);
+    const ends = [history.states[bolt]?.links[other], history.states[other]?.links[bolt]];
+    return ends.find((changes) => textAt(history, changes, atUs) !== "");
+  };
   const groups = grouped(peers, (peer) => textAt(history, link(peer), atUs)).filter(([reason]) => reason !== "");
   return groups.slice(0, groupsMax).map(([reason, names]) => {
     const event = changeAt(link(names[0] ?? ""), atUs)?.[1] ?? 0;

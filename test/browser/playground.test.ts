@@ -52,7 +52,7 @@ describe.for(browsers)("in %s", (browserName) => {
     expect(await tiles("1").count()).toBe(12);
 
     await button("Why?").click();
-    await shows("Why", /messages? \(b3 → b1\).*dropped by the fault "isolate/u);
+    await shows("Why", /b1 lacks policy version 2.*(?:stream was blocked|link was cut) by the fault "isolate/u);
     expect(await isInView(group("Why").locator(".findings li").first())).toBe(true);
 
     await button("Heal all links").click();

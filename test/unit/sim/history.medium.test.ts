@@ -253,6 +253,19 @@ test("a machine that lacks a version leads to its bolt, and to the publish whose
   expect(history.events.find(([, id]) => id === history.suspect)?.[0]).toBeCloseTo(11e6, -6);
 });
 
+test("the fault that keeps a version from a bolt is named, whether or not the bolts have noticed the cut", () => {
+  for (let tenths = 101; tenths < 140; tenths += 2) {
+    const { history } = recorded([
+      "at: 10s, fault: isolate, bolts: b3, until: 20s",
+      `at: ${tenths / 10}s, do: publish, on: b3, says: new`,
+    ]);
+    for (const who of ["b1", "b2"])
+      expect(answer(history, who, "policy version 1", tenths / 10 + 0.05), `${who} ${tenths}`).toMatch(
+        /(?:stream was blocked|link was cut) by the fault "isolate/u,
+      );
+  }
+});
+
 test("a report shows an exchange that is open, and the event in which its wait began", () => {
   const { history } = recorded(
     [
