@@ -58,6 +58,7 @@ import { awaitFreePatterns, isUseless, monitorOf, withFindings } from "./bolt-ch
 import type { Checked, Monitor } from "./monitor.ts";
 import { policyFilesOf } from "./policy-files.ts";
 import { diskReportOf } from "../../adapters/checks/disk-readings.ts";
+import type { DiskReport } from "../../core/protocol/disk.ts";
 import { copiedTables } from "../../core/protocol/copy.ts";
 import type { DiskFigures } from "./disk-metrics.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
@@ -69,7 +70,8 @@ import { untilServed } from "./until-served.ts";
 
 const joinTimeout = ofMs(20_000);
 const wallEveryMs = 10_000;
-const checkEveryMs = 2_000;
+const lookEveryMs = 2_000;
+const quietCheckEveryMs = 15_000;
 const graceMs = 5_000;
 
 export interface ServerOptions {
@@ -115,6 +117,9 @@ export class RunningServer {
   reloaded: ServerConfig | null = null;
   /** Runs the health checks. It is set once the bolt has started, so `#ready` also uses it as the sign of that. */
   #checkTimer: NodeJS.Timeout | undefined;
+  /** The signs of life that `#check` saw last, and a count of the bolt's notes, which is one of them. */
+  #signs = "";
+  #noteCount = 0;
   /** Polls while the bolt's start waits for its standby. */
   #startTimer: NodeJS.Timeout | undefined;
 
@@ -182,7 +187,7 @@ export class RunningServer {
     running.#begin(boot);
     if (running.#driver.isStarted() && isUseless(running.#bolt, running.monitor)) await running.#claimOrStop();
     running.#startTimer = whenStarted(running.#driver, log, () => {
-      running.#checkTimer = setInterval(() => running.#check(), checkEveryMs);
+      running.#checkTimer = setInterval(() => running.#check(), lookEveryMs);
       recordRestore(running, options.ctx, log);
       running.#check();
       running.#live.follow(running.#bolt.policy);
@@ -307,14 +312,20 @@ export class RunningServer {
     await this.monitor.settled();
   }
 
+  /** Looks at the disk. All checks run only if something has happened, or else now and then for those that time decides. */
   #check(): void {
     this.#disk.look();
-    this.#reportDisk();
-    this.status();
+    const { links, ...outline } = this.#bolt.outline();
+    const turn = Math.floor(performance.now() / quietCheckEveryMs);
+    const signs = JSON.stringify([turn, this.#noteCount, [...links], outline, this.#reportDisk()]);
+    if (signs !== this.#signs) this.status();
+    this.#signs = signs;
   }
 
-  #reportDisk(): void {
-    if (!this.#isStopping) this.#driver.onDisk(diskReportOf(this.#store.waitMs(), this.#disk.readings()));
+  #reportDisk(): DiskReport {
+    const report = diskReportOf(this.#store.waitMs(), this.#disk.readings());
+    if (!this.#isStopping) this.#driver.onDisk(report);
+    return report;
   }
 
   #begin(boot: Boot): void {
@@ -456,6 +467,7 @@ export class RunningServer {
   }
 
   #note(note: Note): void {
+    this.#noteCount++;
     if (note.what === "policy-live" || note.what === "file-fetched") this.#live.follow(this.#bolt.policy);
     if (note.what === "sign-ins-ended") this.signIns.endPerson(note.detail ?? "");
     this.#notes.note(note);
