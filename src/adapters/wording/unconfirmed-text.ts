@@ -23,6 +23,7 @@ const risks: Readonly<Record<string, string>> = {
   "invite-revoke": "An invite that names a key may still work there.",
   "recovery-replace": "The former recovery key may still work there.",
   "envoy-remove": served,
+  "envoys-remove": served,
   "envoy-replace": served,
   "envoy-ban": served,
   "removals-undo": "Such a bolt goes on refusing these machines.",

@@ -43,7 +43,7 @@ export class Gatherings {
   /** Asks the bolts. Returns false, and asks nobody, if that would exceed the limits for this kind of question. */
   start(call: CallId, question: Question, continuation: Tagged, { self, links, roster }: World): boolean {
     invariant(!this.#open.has(call), "a call has two open questions");
-    const { kind, request, own } = question;
+    const { kind, request, own, moreMs } = question;
     const gathering: Gathering = { kind, continuation, awaited: new Map(), replies: [] };
     for (const bolt of question.bolts ?? roster.view().members.map(({ id }) => id)) {
       if (bolt === self || links.has(bolt) || !gatherLimits[kind].linkedOnly) gathering.awaited.set(bolt, 0);
@@ -53,16 +53,16 @@ export class Gatherings {
     if (!this.#fits(gathering, question.isForAgent ? 2 : 1)) return false;
     this.#open.set(call, gathering);
     for (const bolt of gathering.awaited.keys()) {
-      if (bolt !== self) this.ask(call, bolt, typeof request === "function" ? request(bolt) : request);
+      if (bolt !== self) this.ask(call, bolt, typeof request === "function" ? request(bolt) : request, moreMs);
     }
     if (self !== null && own !== undefined) this.add(call, { bolt: self, reply: own });
     else this.#endIfDone(call, gathering);
     return true;
   }
 
-  ask(call: CallId, bolt: BoltId, request: PeerRequest): void {
+  ask(call: CallId, bolt: BoltId, request: PeerRequest, moreMs = 0): void {
     const kind = this.#open.get(call)?.kind;
-    if (kind !== undefined) this.#ports.ask(call, bolt, request, ofMs(gatherLimits[kind].timeoutMs));
+    if (kind !== undefined) this.#ports.ask(call, bolt, request, ofMs(gatherLimits[kind].timeoutMs + moreMs));
   }
 
   add(call: CallId, reply: MemberReply): void {

@@ -19,6 +19,8 @@ export const removalLimits = {
   replyBytes: 61_440,
   /** Undone removals that an answer names. */
   listed: 1_000,
+  /** Machines that one request removes. */
+  envoys: 100,
 } as const;
 
 export interface BucketDigest {

@@ -18,6 +18,8 @@ export interface CarriedOut {
   readonly requests: readonly PeerRequest[] | null;
   /** For a publish: the files that the member must have too. */
   readonly files?: readonly FileSource[];
+  /** Further orders that the same requests confirm. */
+  readonly others?: readonly Pick<CarriedOut, "call" | "answer">[];
 }
 
 /**

@@ -21,6 +21,7 @@ export interface GatherLimits {
 export type GatherKind =
   | "views"
   | "records"
+  | "removals"
   | "push"
   | "envoys"
   | "runs"
@@ -35,7 +36,9 @@ export type GatherKind =
 export const gatherLimits: Readonly<Record<GatherKind, GatherLimits>> = {
   views: { questions: 64, replies: 8_192, timeoutMs: 3_000, asksTwice: true },
   records: { questions: 64, replies: 4_096, timeoutMs: 5_000, linkedOnly: true },
-  // The timeout is longer than a push takes.
+  // A bulk removal has a page of these open.
+  removals: { questions: 256, replies: 16_384, timeoutMs: 5_000, linkedOnly: true },
+  // The timeout is longer than a page of pushes takes.
   push: { questions: 64, replies: 4_096, timeoutMs: 20_000 },
   envoys: { questions: 256, replies: 8_192, timeoutMs: 3_000 },
   runs: { questions: 256, replies: 8_192, timeoutMs: 3_000 },
@@ -53,6 +56,8 @@ export interface Question {
   readonly bolts?: readonly BoltId[];
   readonly request: PeerRequest | ((bolt: BoltId) => PeerRequest);
   readonly own?: PeerReply;
+  /** Added to the timeout, for work that grows with the fleet. */
+  readonly moreMs?: number;
   /** Agents are many, so their questions get half of the bounds and leave the rest to operators. */
   readonly isForAgent?: true;
 }

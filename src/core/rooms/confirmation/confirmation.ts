@@ -92,10 +92,10 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
 
   #begin(order: CarriedOut, ctx: ConfirmationContext): void {
     const { world } = ctx;
-    const { call, answer, needs, requests, files } = order;
+    const { call, needs, requests, files } = order;
     // With `sync: one` the commit has waited for the standby's copy, which has all but the files (SB-6).
     const isForStandby = needs === "one" && isSynchronous(world);
-    if (isForStandby ? (files ?? []).length === 0 : requests?.length === 0) return ctx.respond(call, answer);
+    if (isForStandby ? (files ?? []).length === 0 : requests?.length === 0) return respond(order, new Map(), ctx);
     const standby = world.copy?.sending?.standby ?? null;
     const members = isForStandby ? (standby === null ? [] : [standby]) : membersFor(order, world);
     const isLinked = (bolt: BoltId): boolean => isForStandby || this.#mayAnswer(bolt, world);
@@ -194,18 +194,24 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
     this.#goOn(wait, ctx);
   }
 
-  #confirm({ order: { call, answer } }: Wait, ctx: ConfirmationContext): void {
-    this.#state.waits.delete(call);
-    ctx.respond(call, answer);
+  #confirm({ order }: Wait, ctx: ConfirmationContext): void {
+    this.#state.waits.delete(order.call);
+    respond(order, new Map(), ctx);
   }
 
-  #end({ order: { call, answer }, isForStandby, lacking }: Wait, ctx: ConfirmationContext): void {
+  #end({ order, isForStandby, lacking }: Wait, ctx: ConfirmationContext): void {
+    const { call, answer } = order;
     this.#state.waits.delete(call);
     if (lacking.size > 0) cover("a member did not confirm an order");
     if (isForStandby && answer.type === "published")
       ctx.refuse(call, notAtStandby(answer.version, [...lacking.values()][0]));
-    else ctx.respond(call, answerWith(answer, lacking, ctx.world));
+    else respond(order, lacking, ctx);
   }
+}
+
+function respond(order: CarriedOut, lacking: Wait["lacking"], ctx: ConfirmationContext): void {
+  for (const { call, answer } of [order, ...(order.others ?? [])])
+    ctx.respond(call, answerWith(answer, lacking, ctx.world));
 }
 
 /**

@@ -36,6 +36,7 @@ export const routes = {
   "expected": {"method":"GET","path":"/envoys/expected","role":"viewer","answers":["expected"],"onlyReads":true},
   "envoy-admit": {"method":"POST","path":"/envoys/{envoy}/admit","role":"enroller","answers":["envoy-admitted"],"onlyReads":false},
   "envoy-remove": {"method":"POST","path":"/envoys/{envoy}/remove","role":"owner","answers":["taken-out"],"onlyReads":false},
+  "envoys-remove": {"method":"POST","path":"/envoys/remove","role":"owner","answers":["envoys-removed"],"onlyReads":false},
   "envoy-replace": {"method":"POST","path":"/envoys/{envoy}/replace","role":"owner","answers":["taken-out"],"onlyReads":false},
   "envoy-ban": {"method":"POST","path":"/envoys/bans","role":"owner","answers":["banned"],"onlyReads":false},
   "removals-undo": {"method":"POST","path":"/spanner/bolts/{bolt}/undo-removals","role":"owner","answers":["removals-undone"],"onlyReads":false},

@@ -1,6 +1,6 @@
 /** The verbs that let machines in and take them out. In JSON an enrollment token is named `voucher`. */
 import { z } from "zod";
-import { strings } from "../../../adapters/status/json.ts";
+import { refusalSchema, strings } from "../../../adapters/status/json.ts";
 import { foreignTokenRefusal } from "../../../adapters/wording/foreign-token.ts";
 import { duration } from "../../../adapters/yaml/amounts.ts";
 import { enrollmentTokenId } from "../../../core/fleet-model/statement.ts";
@@ -8,9 +8,12 @@ import { done, refused, type Outcome } from "../../../core/kernel/refusal.ts";
 import { toMs } from "../../../core/kernel/time.ts";
 import type { AdminRequest } from "../../../core/protocol/admin.ts";
 import { enrollmentTokenLimits } from "../../../core/protocol/enrollment-tokens.ts";
+import { orderInput } from "../../../core/protocol/relayed-orders.ts";
+import { removalLimits } from "../../../core/protocol/removals.ts";
 import { encodeToken } from "../../../core/wire/token-text.ts";
 import { isStranger } from "../questions/foreign-token.ts";
-import { answer, verb, type CoreAnswer } from "../verb.ts";
+import { refusedJson } from "../refusal-json.ts";
+import { answer, serverVerb, verb, type CoreAnswer } from "../verb.ts";
 import { bolt, createdBy, dryRun, envoy, hex, key, maybe, noInput, rowId, unconfirmed } from "./fields.ts";
 import { goneReasons } from "../../../core/protocol/unserved.ts";
 import { checkBan, namesAt } from "../questions/mistyped-ban.ts";
@@ -252,6 +255,38 @@ export const enrollmentVerbs = {
     input: z.strictObject({ envoy, dryRun }),
     output: takenOutSchema,
     request: (input) => ({ type: "take-out", kind: "remove", ...input }),
+  }),
+  "envoys-remove": serverVerb({
+    route: "POST /envoys/remove",
+    role: "owner",
+    about: "Takes several envoys out of the fleet. Each is an order of its own, and may be refused alone.",
+    input: z.strictObject({
+      envoys: z.array(hex(32)).min(1).max(removalLimits.envoys).describe("Their keys."),
+      dryRun,
+    }),
+    output: answer("envoys-removed", {
+      refused: z.array(z.object({ envoy: z.string(), refusal: refusalSchema })).describe("Those that have stayed."),
+      dryRun: z.boolean(),
+      unconfirmed,
+    }),
+    journal: "each",
+    answer: async ({ envoys, dryRun }, { ask }, { actor }) => {
+      // Orders that are given together share their commits, and the page of the removal log that confirms them.
+      const remove = async (envoy: string) => {
+        const order = dryRun ? undefined : { verb: "envoy-remove", actor, input: orderInput({ envoy }) };
+        return { envoy, got: await ask(actor.name, { type: "take-out", kind: "remove", envoy, dryRun }, order) };
+      };
+      const all = await Promise.all([...new Set(envoys)].map(remove));
+      const lacking = all.flatMap(({ got }) => (got.type === "taken-out" ? (got.unconfirmed ?? []) : []));
+      return {
+        answer: "envoys-removed" as const,
+        refused: all.flatMap(({ envoy, got }) =>
+          got.type === "refused" ? { envoy, refusal: refusedJson(got.refusal).refusal } : [],
+        ),
+        dryRun,
+        ...(lacking.length > 0 && { unconfirmed: [...new Map(lacking.map((one) => [one.bolt, one])).values()] }),
+      };
+    },
   }),
   "envoy-replace": verb({
     route: "POST /envoys/{envoy}/replace",

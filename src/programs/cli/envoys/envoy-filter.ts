@@ -118,7 +118,7 @@ export function isFiltered(options: FilterOptions): boolean {
 export async function askAllEnvoys(
   session: Session,
   input: Omit<VerbInput<"envoys">, "cursor" | "limit">,
-): Promise<{ readonly envoys: readonly EnvoyJson[]; readonly missing: readonly string[] }> {
+): Promise<Pick<Answer<"envoys">, "envoys" | "bolts"> & { readonly missing: readonly string[] }> {
   const list: PagedList<Answer<"envoys">, EnvoyJson> = {
     pageMax: envoyPageMax,
     ask: (cursor, limit) => session.ask("envoys", { ...input, limit: String(limit), cursor }),
@@ -127,5 +127,5 @@ export async function askAllEnvoys(
     columnsOf: () => [],
   };
   const { rows, ...sources } = await readPages(list, null, Infinity);
-  return { envoys: rows, missing: missingIn(sources) };
+  return { envoys: rows, bolts: sources.bolts, missing: missingIn(sources) };
 }

@@ -1,5 +1,5 @@
 /**
- * `envoys remove` with filters removes all matching envoys, one request each. For --since, an envoy counts as silent
+ * `envoys remove` with filters removes all matching envoys, page by page. For --since, an envoy counts as silent
  * only if its bolt reports when it was last seen. Envoys that a list shows, and that may well be alive,
  * are left out and named.
  */
@@ -8,6 +8,7 @@ import { countText, namesText, shortId } from "../../../adapters/wording/amount-
 import type { Column } from "../../../adapters/terminal/listing.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
+import { removalLimits } from "../../../core/protocol/removals.ts";
 import { ClientRefused } from "../../admin-api/client.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";
 import {
@@ -54,7 +55,7 @@ const skippedTexts: Readonly<Record<Skipped["why"], string>> = {
   "last-seen-unknown": "no running bolt can tell the time of the last check-in",
 };
 
-const batchSize = 16;
+const progressEveryMs = 2_000;
 const namedMax = 3;
 
 export function removalOptions(command: Command): Command {
@@ -104,66 +105,50 @@ async function matching(
   readonly missing: readonly string[];
 }> {
   const filter = filterOf(seenBefore === null ? options : { ...options, reachability: ["offline"] });
-  const { envoys: found, missing } = await askAllEnvoys(session, { ...filter, sort: "hostname", source: "fanout" });
+  const {
+    envoys: found,
+    bolts,
+    missing,
+  } = await askAllEnvoys(session, { ...filter, sort: "hostname", source: "fanout" });
+  // A machine may have come back since a copy was made.
+  const copied = new Set(bolts.flatMap(({ bolt, source }) => (source === "live" ? [] : bolt)));
   const envoys: Removal[] = [];
   const skipped: Skipped[] = [];
-  for (const { envoy, hostname, boltName, moving } of found) {
+  for (const { envoy, hostname, bolt, boltName, moving, offlineSinceMs: seenMs = null } of found) {
     const named = { envoy, hostname, boltName };
     // Even a healthy envoy is listed as offline while it moves.
     if (moving !== undefined && moving.isOverdue !== true) skipped.push({ ...named, why: "moving" });
     else if (seenBefore === null) envoys.push({ ...named, seenMs: null, refusal: null });
-    else {
-      const seenMs = await silentSince(session, envoy);
-      if (seenMs === null) skipped.push({ ...named, why: "last-seen-unknown" });
-      else if (seenMs <= seenBefore) envoys.push({ ...named, seenMs, refusal: null });
-    }
+    else if (seenMs === null || copied.has(bolt)) skipped.push({ ...named, why: "last-seen-unknown" });
+    else if (seenMs <= seenBefore) envoys.push({ ...named, seenMs, refusal: null });
   }
   // The bolts of unserved envoys are gone, so nobody expects their answer.
   const gone = new Set(options.unserved ? found.map(({ boltName }) => boltName) : []);
   return { envoys, skipped, missing: missing.filter((name) => !gone.has(name)) };
 }
 
-/** When the envoy's own bolt last saw it; null if that bolt does not say, and Infinity if the envoy is online again. */
-async function silentSince(session: Session, name: string): Promise<number | null> {
-  const input = { envoy: name, source: "fanout", maxAge: null, require: null } as const;
-  try {
-    const { envoy, seenMs, bolts } = await session.ask("envoy-show", input);
-    // The machine may have come back since a copy was made.
-    const isCopy = bolts.some(({ bolt, source }) => bolt === envoy.bolt && source === "cache");
-    if (envoy.reachability === "online") return Infinity;
-    return isCopy ? null : seenMs;
-  } catch (caught) {
-    if (caught instanceof Refused) return null;
-    throw caught;
-  }
-}
-
-/**
- * Removes the envoys in batches, since each answer waits for the other bolts, and goes on when one is refused. Stops with
- * `lost` when the server no longer answers.
- */
+/** Goes on when an envoy is refused. Stops with `lost` when a whole page is refused, or is not answered. */
 async function removeAll(
   session: Session,
   envoys: readonly Removal[],
   dryRun: boolean,
-): Promise<{ readonly removals: readonly Removal[]; readonly lost: ClientRefused | null }> {
+): Promise<{ readonly removals: readonly Removal[]; readonly lost: Refused | ClientRefused | null }> {
   const removals: Removal[] = [];
-  const remove = async (one: Removal): Promise<Removal | ClientRefused> => {
-    try {
-      await session.ask("envoy-remove", { envoy: one.envoy, dryRun });
-      return one;
-    } catch (caught) {
-      if (caught instanceof ClientRefused) return caught;
-      if (!(caught instanceof Refused)) throw caught;
-      const { code, message } = caught.refusal;
-      return { ...one, refusal: { code, message } };
+  let toldMs = session.host.nowMs();
+  while (removals.length < envoys.length) {
+    if (session.isTable && session.host.nowMs() - toldMs >= progressEveryMs) {
+      session.note(`${dryRun ? "Checked" : "Done"} so far: ${removals.length} of ${envoys.length}.`);
+      toldMs = session.host.nowMs();
     }
-  };
-  for (let at = 0; at < envoys.length; at += batchSize) {
-    const results = await Promise.all(envoys.slice(at, at + batchSize).map(remove));
-    removals.push(...results.flatMap((one) => (one instanceof ClientRefused ? [] : one)));
-    const lost = results.find((one) => one instanceof ClientRefused);
-    if (lost !== undefined) return { removals, lost };
+    const page = envoys.slice(removals.length, removals.length + removalLimits.envoys);
+    try {
+      const { refused } = await session.ask("envoys-remove", { envoys: page.map(({ envoy }) => envoy), dryRun });
+      const refusals = new Map(refused.map(({ envoy, refusal: { code, message } }) => [envoy, { code, message }]));
+      removals.push(...page.map((one) => ({ ...one, refusal: refusals.get(one.envoy) ?? null })));
+    } catch (caught) {
+      if (caught instanceof Refused || caught instanceof ClientRefused) return { removals, lost: caught };
+      throw caught;
+    }
   }
   return { removals, lost: null };
 }

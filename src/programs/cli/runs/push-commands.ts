@@ -7,6 +7,7 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { quoted } from "../../../core/kernel/text.ts";
+import { timeoutMsMax } from "../../../core/kernel/transfer.ts";
 import { pushLimits } from "../../../core/protocol/push.ts";
 import {
   attachMutation,
@@ -59,6 +60,7 @@ function addTo(command: Command, words: string, host: CliHost): void {
       const next = `${words} --help`;
       throw new Refused({ code: "BAD_USAGE", message: "No envoy is named and no pattern is given.", next });
     }
+    if (!session.hasTimeout) session.timeoutMs = timeoutMsMax;
     const envoys: string[] = [];
     // Short names are expanded, except when there are more than the server takes: it refuses the request then anyway.
     for (const name of names) envoys.push(names.length > pushLimits.names ? name : await nameForOrder(session, name));
@@ -86,6 +88,7 @@ export function addBoltPush(group: Command, host: CliHost): void {
     .argument("<bolt>");
   withExample(command, "vigocli spanner bolt push west-1");
   attachMutation(command, host, async (session, { dryRun }, [bolt = ""]) => {
+    if (!session.hasTimeout) session.timeoutMs = timeoutMsMax;
     await show(session, await session.ask("bolt-push", { bolt, dryRun }), null);
   });
 }

@@ -2,7 +2,6 @@
 import { expect, test } from "vitest";
 import type { AnswerJson } from "../../../../src/programs/admin-api/verbs.ts";
 import type { EnvoyReport } from "../../../../src/core/protocol/envoys.ts";
-import { Refused } from "../../../../src/adapters/os/refused.ts";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
 import { east, envoyReport, json, runAt, type Answers } from "../../../support/cli-world.ts";
 
@@ -10,38 +9,29 @@ const day = 86_400_000;
 const nowMs = Date.UTC(2026, 2, 2);
 
 /** Envoys by how many days ago their bolt saw them last; null: it does not say. */
-function fleet(days: readonly (number | null)[], isBackOnline = -1): Answers {
-  const offline = (at: number): EnvoyReport => envoyReport(at, { reachability: "offline" });
-  const sources = { complete: true, vector: "", bolts: [] };
+function fleet(days: readonly (number | null)[]): Answers {
+  const offline = (ago: number | null, at: number): EnvoyReport =>
+    envoyReport(at, { reachability: "offline", offlineSinceMs: ago === null ? null : nowMs - ago * day });
   return (verb, input): AnswerJson => {
-    const { envoy: key, cursor, dryRun } = input as { envoy: string; cursor: string | null; dryRun: boolean };
-    const at = Number.parseInt(key ?? "0", 16);
-    if (verb === "envoys") {
-      // Two to a page.
-      const from = Number(cursor ?? 0);
-      const next = from + 2 < days.length ? String(from + 2) : null;
-      const envoys = days.slice(from, from + 2).map((_, place) => offline(from + place));
-      return json({ type: "envoys", envoys, next, ...sources });
-    }
-    if (verb === "envoy-show") {
-      const ago = days[at] ?? null;
-      const envoy = at === isBackOnline ? envoyReport(at) : offline(at);
-      return json({ type: "envoy", envoy, token: null, seenMs: ago === null ? null : nowMs - ago * day, ...sources });
-    }
-    const { envoy, hostname } = envoyReport(at);
-    const where = { bolt: east, name: "east-1", kind: "remove", missing: [] } as const;
-    return json({ type: "taken-out", envoy, hostname, ...where, dryRun });
+    const { cursor, dryRun } = input as { cursor: string | null; dryRun: boolean };
+    if (verb === "envoys-remove") return { answer: "envoys-removed", refused: [], dryRun };
+    // Two to a page.
+    const from = Number(cursor ?? 0);
+    const next = from + 2 < days.length ? String(from + 2) : null;
+    const envoys = days.map(offline).slice(from, from + 2);
+    return json({ type: "envoys", envoys, next, complete: true, vector: "", bolts: [] });
   };
 }
 
-const removedIn = (asked: readonly { verb: string; input: unknown }[]): readonly number[] =>
+const pagesIn = (asked: readonly { verb: string; input: unknown }[]): readonly number[][] =>
   asked.flatMap(({ verb, input }) =>
-    verb === "envoy-remove" ? [Number.parseInt((input as { envoy: string }).envoy, 16)] : [],
+    verb === "envoys-remove" ? [(input as { envoys: string[] }).envoys.map((key) => Number.parseInt(key, 16))] : [],
   );
+const removedIn = (asked: Parameters<typeof pagesIn>[0]): readonly number[] => pagesIn(asked).flat();
 
 test("those that were silent for so long are taken out, on all pages, and no others", async () => {
   const line = "envoys remove --reachability offline --since 7d";
-  const { code, out, err, asked } = await runAt(`${line} --yes`, fleet([8, 6.9, null, 30, 7, 90], 5));
+  const { code, out, err, asked } = await runAt(`${line} --yes`, fleet([8, 6.9, null, 30, 7]));
   expect(code).toBe(0);
   expect(removedIn(asked)).toEqual([0, 3, 4]);
   expect(asked[0]).toMatchObject({ verb: "envoys", input: { reachability: "offline", source: "fanout" } });
@@ -56,8 +46,7 @@ test("a dry run asks the server what would go, and needs no confirmation", async
   const dry = await runAt("envoys remove --status converged --dry-run -o json", fleet([null, null]));
   expect(dry.code).toBe(0);
   expect(dry.asked.slice(1).map(({ input }) => input)).toEqual([
-    { envoy: envoyReport(0).envoy, dryRun: true },
-    { envoy: envoyReport(1).envoy, dryRun: true },
+    { envoys: [envoyReport(0).envoy, envoyReport(1).envoy], dryRun: true },
   ]);
   expect(JSON.parse(dry.out)).toMatchObject({ dryRun: true, would: "take 2 envoys out of the fleet" });
 });
@@ -106,35 +95,50 @@ test("CL-3 at a terminal the question says whom it is about, and no leaves all o
   ]);
 });
 
-test("one refusal does not keep the others; a server that is gone ends it with what was done", async () => {
-  const failing =
-    (error: Error, answers = fleet([9, 9, 9])): Answers =>
-    (verb, input) => {
-      if (verb === "envoy-remove" && (input as { envoy: string }).envoy.endsWith("01")) throw error;
-      return answers(verb, input);
-    };
-  const refused = new Refused({ code: "OWNER_UNAVAILABLE", message: "west-1 does not answer." });
-  const one = await runAt("envoys remove --since 7d --yes", failing(refused));
-  expect(one.code).toBe(5);
-  expect(removedIn(one.asked)).toEqual([0, 1, 2]);
-  expect(one.out).toMatch(/^web-1\S+ .* OWNER_UNAVAILABLE$/mu);
-  expect(one.err).toMatch(/OWNER_UNAVAILABLE: 1 envoy of 3 could not be removed\. .*web-1\./su);
-  const gone = new ClientRefused({ code: "NO_ANSWER", message: "The server does not answer." });
-  const all = await runAt("envoys remove --since 7d --yes", failing(gone, fleet(Array(20).fill(9))));
-  expect(all.code).toBe(5);
-  expect(removedIn(all.asked)).toHaveLength(16);
-  expect(all.out).toContain("web-0");
+test("a machine that only a copy shows as silent may be back, and stays", async () => {
+  const source = { bolt: east, name: "east-1", source: "cache", ageMs: 9_000, stand: null, why: "unreachable" };
+  const answers: Answers = async (verb, input) =>
+    ({ ...(await fleet([30])(verb, input)), bolts: [source] }) as AnswerJson;
+  const { out, asked } = await runAt("envoys remove --since 7d --yes -o json", answers);
+  expect(removedIn(asked)).toEqual([]);
+  expect(JSON.parse(out)).toMatchObject({ skipped: [{ why: "last-seen-unknown" }] });
+});
+
+test("one refusal does not keep the others", async () => {
+  const refusal = { code: "OWNER_UNAVAILABLE", message: "west-1 does not answer." };
+  const answers: Answers = (verb, input) =>
+    verb === "envoys-remove"
+      ? ({ answer: "envoys-removed", refused: [{ envoy: envoyReport(1).envoy, refusal }], dryRun: false } as AnswerJson)
+      : fleet([9, 9, 9])(verb, input);
+  const { code, out, err } = await runAt("envoys remove --since 7d --yes", answers);
+  expect(code).toBe(5);
+  expect(out).toMatch(/^web-1\S+ .* OWNER_UNAVAILABLE$/mu);
+  expect(err).toMatch(/Taken out of the fleet: 2 envoys.*OWNER_UNAVAILABLE: 1 envoy of 3 could not be removed\./su);
+});
+
+test("many go in pages, with progress; a server that is gone ends it with what was done", async () => {
+  let pages = 0;
+  const answers: Answers = (verb, input) => {
+    if (verb === "envoys-remove" && ++pages === 3)
+      throw new ClientRefused({ code: "NO_ANSWER", message: "The server does not answer." });
+    return fleet(Array(350).fill(9))(verb, input);
+  };
+  const host = { nowMs: () => nowMs + pages * 1_500 };
+  const { code, out, err, asked } = await runAt("envoys remove --since 7d --yes", answers, host);
+  expect(code).toBe(5);
+  expect(pagesIn(asked).map(({ length }) => length)).toEqual([100, 100, 100]);
+  expect(err).toMatch(/^Done so far: 200 of 350\.\nTaken out of the fleet: 200 envoys\./u);
+  expect(out).toContain("web-199.");
 });
 
 test("QU-120 a moving envoy is removed once it is overdue, and those that are skipped are named", async () => {
   const moving = { from: east, fromName: "west-1", sinceMs: null };
-  const envoys = [{ moving: { ...moving, isOverdue: true } } as const, { moving }, {}].map((one, at) =>
-    envoyReport(at, one),
-  );
+  const overdue = { moving: { ...moving, isOverdue: true }, offlineSinceMs: nowMs - 9 * day } as const;
+  const envoys = [overdue, { moving }, {}].map((one, at) => envoyReport(at, one));
   const answers: Answers = (verb, input) =>
     verb === "envoys"
       ? json({ type: "envoys", envoys, next: null, complete: true, vector: "", bolts: [] })
-      : fleet([9, 9, null])(verb, input);
+      : fleet([])(verb, input);
   const { code, out, err, asked } = await runAt("envoys remove --since 7d --yes -o json", answers);
   expect(code).toBe(0);
   expect(removedIn(asked)).toEqual([0]);

@@ -4,8 +4,8 @@
  * envoys page by page, so that no step takes long.
  *
  *   left --page--> being stored --stored--> sent --acknowledged, or not--> counted      all counted: answered
- *                                   |  time is up
- *                                   +------------------------------------> counted
+ *
+ * A job has no time limit: each page ends within the time that an agent has to acknowledge.
  *
  * A request for one bolt is carried out there. One for envoys by name or pattern goes to all members, because only the
  * bolt that serves an envoy knows that; the operator is answered when all have replied.
@@ -16,7 +16,7 @@ import { isUnderway, placementOf, type EnvoyRecord } from "../../../fleet-model/
 import { assertNever } from "../../../kernel/assert.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import type { Refusal, RefusalCode } from "../../../kernel/refusal.ts";
-import { after, ofMs, type Micros } from "../../../kernel/time.ts";
+import { ofMs, toMs, type Micros } from "../../../kernel/time.ts";
 import { matches, parsePattern } from "../../../pattern/glob.ts";
 import type { AdminRequest } from "../../../protocol/admin.ts";
 import type { SavedState, StoreFailure } from "../../../protocol/durable.ts";
@@ -54,8 +54,6 @@ type StoredPage = Extract<EnvoysContinuation, { type: "push-stored" }>;
 
 /** Time for an agent to acknowledge. */
 export const pushTimeout: Micros = ofMs(5_000);
-/** Time for a job to send its pushes; the other envoys get theirs at their next check-in. */
-const tryingFor = ofMs(10_000);
 /** Envoys checked in one step, and under way at once. */
 const pageMax = 500;
 
@@ -71,7 +69,6 @@ export function push(room: EnvoysRoom, caller: PushCaller, { choice, dryRun }: P
     pattern: choice.type === "pattern" ? choice.pattern : null,
     left,
     underway: 0,
-    until: after(ctx.world.now, tryingFor),
     counts: { delivered: 0, queued: 0, unreachable: 0 },
     envoys: [],
     unknown,
@@ -100,11 +97,8 @@ export function onPushStored(room: EnvoysRoom, number: number, envoys: readonly 
   for (const envoy of envoys) {
     room.pushes.storing.delete(envoy);
     notePush(room, envoy, now);
-    if (job === undefined) continue;
-    if (now < job.until) ctx.push(envoy, pushTimeout, { type: "pushed", job: number, envoy });
-    else count(room, job, envoy, false);
+    if (job !== undefined) ctx.push(envoy, pushTimeout, { type: "pushed", job: number, envoy });
   }
-  if (job !== undefined) answerIfDone(room, number, job, ctx);
 }
 
 /** A push waits with the served envoy, for an expected one, or with the record of one that is on its way from here. */
@@ -260,14 +254,16 @@ export function requestPush(
   const caller: OperatorCaller = { type: "admin", call };
   const wrong = whyInvalid(choice);
   if (wrong !== null) return refuse(caller, wrong, ctx);
-  const { roster, self } = ctx.world;
+  const { roster, self, machines } = ctx.world;
   const view = roster.view();
   const found = bolt === null ? null : findBolt(view, bolt);
   if (found?.ok === false) return refuse(caller, found.refusal, ctx);
   const options: PushOptions = { choice, dryRun };
   if (found?.value.id === self) return push(room, caller, options, ctx);
   const bolts = found === null ? view.members.map(({ id }) => id) : [found.value.id];
-  const question = { kind: "push", bolts, request: { type: "push", ...options } } as const;
+  const most = choice.type === "names" ? 0 : Math.max(...bolts.map((one) => machines.at(one)?.size ?? 0));
+  const moreMs = Math.floor(most / pageMax) * toMs(pushTimeout);
+  const question = { kind: "push", bolts, request: { type: "push", ...options }, moreMs } as const;
   const isStarted = ctx.gather(call, question, { type: "push", dryRun });
   if (isStarted && found === null) push(room, { type: "relay", call }, options, ctx);
 }

@@ -196,7 +196,8 @@ export function onOwnPages(
   writer.openSlot = areFormer || hasMoved ? null : ([...pages.keys()].at(-1) ?? null);
   noteNews(room, ctx.world);
   const requests = [...pages.values()].map((page) => ({ type: "removal-offer", page }) as const);
-  for (const { call, answer } of waiting) ctx.confirm(call, answer, { needs: "all", requests });
+  const [first, ...others] = waiting;
+  if (first !== undefined) ctx.confirm(first.call, first.answer, { needs: "all", requests, others });
   flush(room, ctx);
 }
 

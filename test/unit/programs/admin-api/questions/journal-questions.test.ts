@@ -62,6 +62,18 @@ test("what was done to a machine is found by its name, its key, a pattern, its b
   expect((await api.cli("audit log --envoy nobody")).err).toContain("knows an envoy nobody");
 });
 
+test("each machine of a bulk removal has its entry, one that is refused too, and a dry run has none", async () => {
+  const { api, found } = spanner();
+  const envoys = [envoyOf("db1"), envoyOf("nobody"), envoyOf("db1")];
+  const refused = [{ envoy: envoyOf("nobody"), refusal: { code: "ENVOY_UNKNOWN" } }];
+  expect(await api.ask("envoys-remove", { envoys, dryRun: true })).toMatchObject({ refused, dryRun: true });
+  await expect(api.ask("envoys-remove", { envoys }, "bob", "operator")).rejects.toThrow(/role/u);
+  expect(await api.ask("envoys-remove", { envoys }, "eve")).toMatchObject({ refused, dryRun: false });
+  expect(await found({})).toEqual(["bob envoys-remove", "eve envoy-remove", "eve envoy-remove"]);
+  expect(await found({ envoy: hostOf("db1"), actor: "eve" })).toHaveLength(1);
+  expect((await api.cli("envoys remove --hostname db* --yes -o name")).out).toBe(`${hostOf("db10")}\n`);
+});
+
 test("a page of a search is filled from behind many entries that only seem to fit", async () => {
   const { write, found } = spanner();
   write("pin", [["hostname", hostOf("db1")]]);

@@ -171,18 +171,17 @@ test("a push whose second page the disk does not take is not refused as having c
   expect(told.answer).toMatchObject({ type: "refused", refusal: { code: "STORAGE_UNCERTAIN" } });
 });
 
-test("many envoys go in pages, and after ten seconds the rest is left to check-ins", () => {
+test("many envoys go in pages, and the last page is sent however long the others took", () => {
   const { harness, bolt } = served(...Array.from({ length: 1_200 }, (_, at) => `web${at}`));
   const told = bolt.ask(all);
-  for (const acknowledge of [[], ["web700"]]) {
+  for (const [count, ...acknowledge] of [[500], [500, "web700"], [200, "web1100"]] as const) {
     harness.settle();
-    expect(bolt.pushes).toHaveLength(500);
+    expect(bolt.pushes).toHaveLength(count);
     harness.run(5_000);
     endTries(harness, bolt, ...acknowledge);
   }
-  expect(bolt.pushes).toEqual([]);
   const { report } = toldOf(told.answer);
-  expect(report.counts).toEqual({ delivered: 1, queued: 1_199, unreachable: 0 });
+  expect(report.counts).toEqual({ delivered: 2, queued: 1_198, unreachable: 0 });
   expect(report.envoys).toHaveLength(100);
   expect(pushedOnDisk(bolt)).toBe(1_200);
 });

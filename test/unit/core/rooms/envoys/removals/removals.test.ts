@@ -60,6 +60,21 @@ test("PL-102 the answer names who has not heard, and a third bolt passes the rem
   expect(said(checkIn(north, "web", adopted))).toBe("ENVOY_REMOVED");
 });
 
+test("PL-102 removals that are given together share the pages that confirm them, and each answer names who lacks it", () => {
+  const { harness, east, west } = runningBolts(["east", "west", "north"]);
+  harness.link(east, west);
+  const names = Array.from({ length: 100 }, (_, at) => `web${at}`);
+  for (const name of names) checkIn(east, name);
+  const asked = names.map((name) =>
+    east.ask({ type: "take-out", envoy: envoyOf(name), kind: "remove", dryRun: false }),
+  );
+  harness.settle();
+  for (const { answer } of asked) expect(answer).toMatchObject({ type: "taken-out", unconfirmed: [{ name: "north" }] });
+  expect(east.count("removal-offer", west)).toBeLessThan(10);
+  west.restart();
+  for (const name of names) expect(west.machine.ledger.log.removalsOf(envoyOf(name)), name).toHaveLength(1);
+});
+
 test("PL-19 a bolt whose disk has failed refuses a removed machine that it cannot strike from its records", () => {
   const { harness, east, west } = runningBolts(["east", "west"]);
   const adopted = { held: adoptedBy(firstPlacement(east.id), west.id) };
