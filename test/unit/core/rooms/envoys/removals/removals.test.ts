@@ -68,7 +68,7 @@ test("PL-102 removals that are given together share the pages that confirm them,
   const asked = names.map((name) =>
     east.ask({ type: "take-out", envoy: envoyOf(name), kind: "remove", dryRun: false }),
   );
-  harness.settle();
+  harness.run(5_000);
   for (const { answer } of asked) expect(answer).toMatchObject({ type: "taken-out", unconfirmed: [{ name: "north" }] });
   expect(east.count("removal-offer", west)).toBeLessThan(10);
   west.restart();
