@@ -25,7 +25,7 @@ const machines = { at: "5s", do: "enroll", on: "b1", envoys: 2, hostname: "web{n
 const drain = [
   { at: "30s", do: "drain", on: "b2", bolt: "b1" },
   { at: "31s", do: "switch-off-drained", on: "b2", bolt: "b1", until: "5m" },
-];
+] as const;
 
 test.each([
   ["is refused", [takeover], 'step: the step at 10s (takeover, on b1, bolt b2) ended with "NOT_DEAD"'],
@@ -77,13 +77,16 @@ test("another violation is reported alone, as before the refusal counted", () =>
   expect(found).toEqual([expect.stringMatching(/^expect: /u)]);
 });
 
-test("a drained bolt is switched off, and on again at its time", () => {
-  const expected = [
-    { at: "1m", expect: { bolt: "b1", up: false } },
-    { at: "310s", expect: { bolt: "b1", up: true } },
-  ];
-  expect(violations([machines, ...drain], { expect: expected })).toEqual([]);
-});
+test.each(["29s", "30s", "31s"])(
+  "a bolt is switched off once it is drained, if asked from %s on, and on again",
+  (at) => {
+    const expected = [
+      { at: "1m", expect: { bolt: "b1", up: false } },
+      { at: "310s", expect: { bolt: "b1", up: true } },
+    ];
+    expect(violations([machines, drain[0], { ...drain[1], at }], { expect: expected })).toEqual([]);
+  },
+);
 
 test("SM-104 a run that nothing has judged is no pass", () => {
   const split = [{ at: "10s", fault: "isolate", bolts: "b2" }];

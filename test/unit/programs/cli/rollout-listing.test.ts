@@ -53,3 +53,10 @@ test("a finished rollout names the machines that it has left out, and the bolts 
     /finished without 12 machines, among them:\nFell silent .*: db1.example.com.\n.*machines of west-1/u,
   );
 });
+
+test("a finished rollout tells of its finish, and where to see the present", async () => {
+  const missing = { machines: 1, first: [{ hostname, why: "off" }] } as const;
+  expect(await textOf({ ...running, state: "finished", missing })).toMatch(
+    /\nOffline at the finish .*: db1.example.com.\n.*vigocli envoys list --pending/u,
+  );
+});
