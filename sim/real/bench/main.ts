@@ -10,8 +10,7 @@ import type { Refusal } from "../../../src/core/kernel/refusal.ts";
 import type { Report } from "../../bench/figure.ts";
 import type { BenchOptions } from "../../cli/bench-command.ts";
 import { refuse } from "../../host/failures.ts";
-import { shippedScenario, topFolder } from "../../host/files.ts";
-import { tooLarge } from "../../host/heap.ts";
+import { topFolder } from "../../host/files.ts";
 import { semiSpaceMb } from "../../cli/threads.ts";
 import type { PartMessage } from "./part-process.ts";
 import { checkoutFile, parts, type Part, type Sizes } from "./parts.ts";
@@ -27,7 +26,7 @@ export async function runParts(names: readonly string[], { list, size = {}, outp
   const chosen = parts.filter(({ name, onlyNamed }) =>
     names.length > 0 ? names.includes(name) : list || onlyNamed === undefined,
   );
-  const refusal = unknownIn(names, chosen, size) ?? (list ? null : tooLargeIn(names, chosen));
+  const refusal = unknownIn(names, chosen, size);
   if (refusal !== null) return refuse(refusal);
   if (list) return void process.stdout.write(output === "json" ? listJson(chosen) : chosen.map(partText).join(""));
   const figures: Record<string, { readonly value: number; readonly unit: string }> = {};
@@ -56,13 +55,6 @@ function unknownIn(names: readonly string[], chosen: readonly Part[], sizes: Siz
   return size === undefined
     ? null
     : { code: "BAD_USAGE", message: "None of these parts has this size.", value: size, next };
-}
-
-function tooLargeIn(names: readonly string[], chosen: readonly Part[]): Refusal | null {
-  const scenarios = chosen.flatMap(({ largeScenario }) => largeScenario ?? []);
-  return (
-    scenarios.flatMap((path) => tooLarge(shippedScenario(path), `vigosim bench ${names.join(" ")}`) ?? [])[0] ?? null
-  );
 }
 
 function partText({ name, measures, sizes, onlyNamed }: Part): string {

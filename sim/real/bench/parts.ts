@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { badKinds } from "../../bench/cloud-kinds.ts";
 import type { Report } from "../../bench/figure.ts";
-import { shippedScenario, topFolder } from "../../host/files.ts";
+import { topFolder } from "../../host/files.ts";
 
 export type Sizes = Readonly<Record<string, number>>;
 type Run<Given> = (report: Report, sizes: Given) => void | Promise<void>;
@@ -23,12 +23,8 @@ export interface Part {
   readonly kind: "simulator" | "playing" | "real" | "checkout";
   /** Why a bare `vigosim bench` leaves the part out. */
   readonly onlyNamed?: string;
-  /** The shipped scenario that the part plays, if that may need more memory than Node allows. */
-  readonly largeScenario?: string;
   readonly run: Run<Sizes>;
 }
-
-const halfAMillion = "fleet/half-a-million-envoys.yaml";
 
 export const parts: readonly Part[] = [
   part({
@@ -37,13 +33,6 @@ export const parts: readonly Part[] = [
     sizes: { runs: 5 },
     kind: "simulator",
     load: async () => (await import("../../bench/loop.ts")).benchLoop,
-  }),
-  part({
-    name: "pattern",
-    measures: "owner look-ups and overlap checks among 10,000 patterns",
-    sizes: {},
-    kind: "simulator",
-    load: async () => (await import("../../bench/pattern.ts")).benchPatterns,
   }),
   part({
     name: "roster",
@@ -60,37 +49,11 @@ export const parts: readonly Part[] = [
     load: async () => (await import("../../bench/worlds.ts")).benchWorlds,
   }),
   part({
-    name: "fleet",
-    measures: "the speed of seven simulated bolts with 35,000 envoys",
-    sizes: { spans: 9 },
-    kind: "playing",
-    load: async () => (await import("../../bench/worlds.ts")).benchFleet,
-  }),
-  part({
-    name: "hundred",
-    measures: "time and memory for 100 simulated bolts with 500,000 envoys",
-    sizes: {},
-    kind: "simulator",
-    onlyNamed: "it takes half an hour, and more memory than Node allows by default",
-    largeScenario: halfAMillion,
-    load: async () => {
-      const { benchHundred } = await import("../../bench/worlds.ts");
-      return (report) => benchHundred(report, shippedScenario(halfAMillion));
-    },
-  }),
-  part({
     name: "answers",
     measures: "memory, listings and traffic for the copies of 500,000 envoys",
     sizes: { pages: 200, runs: 7 },
     kind: "simulator",
     load: async () => (await import("../../bench/answers.ts")).benchAnswers,
-  }),
-  part({
-    name: "gossip",
-    measures: "the multicast traffic of 100 idle simulated bolts",
-    sizes: { minutes: 10 },
-    kind: "simulator",
-    load: async () => (await import("../../bench/worlds.ts")).benchGossip,
   }),
   part({
     name: "admission",
@@ -112,14 +75,6 @@ export const parts: readonly Part[] = [
     sizes: { minutes: 1, rate: 1_000 },
     kind: "real",
     load: async () => (await import("./soak.ts")).benchSoak,
-  }),
-  part({
-    name: "bootstrap",
-    measures: "check-ins while many machines download the agent",
-    sizes: { machines: 200, rate: 300, megabytes: 44 },
-    kind: "real",
-    onlyNamed: "it needs curl",
-    load: async () => (await import("./bootstrap.ts")).benchBootstrap,
   }),
   part({
     name: "power-cut",
@@ -162,28 +117,12 @@ export const parts: readonly Part[] = [
     load: async () => (await import("./policy-size.ts")).benchPolicySize,
   }),
   part({
-    name: "publish",
-    measures: "a real server's processor time and check-ins during the publish of so many times 1,000 resources",
-    sizes: { times: 10, rate: 100 },
-    kind: "real",
-    onlyNamed: "it takes a minute, and a machine with nothing else to do",
-    load: async () => (await import("./publish.ts")).benchPublish,
-  }),
-  part({
     name: "aged",
     measures: "a start, a join, and a publish before and after a failover, on real servers with so many versions",
     sizes: { versions: 10_000, canaries: 3, failover: 200, runs: 5 },
     kind: "real",
     onlyNamed: "it takes minutes",
     load: async () => (await import("./aged.ts")).benchAged,
-  }),
-  part({
-    name: "previews",
-    measures: "the time and the longest slice in which a publish finds changed machines and waves",
-    sizes: { envoys: 500_000 },
-    kind: "real",
-    onlyNamed: "it belongs with publish",
-    load: async () => (await import("../../bench/previews.ts")).benchPreviews,
   }),
   part({
     name: "rollouts",
@@ -214,14 +153,6 @@ export const parts: readonly Part[] = [
     kind: "playing",
     onlyNamed: "it belongs with rollouts",
     load: async () => (await import("../../bench/cloud-harms.ts")).benchCloudHarms,
-  }),
-  part({
-    name: "churn",
-    measures: "what stays of ephemeral machines that pass through a fleet, and how its rollouts fare",
-    sizes: { machines: 10_000, fleet: 100, hourly: 100, kill: 1_000, seed: 1 },
-    kind: "playing",
-    onlyNamed: "it takes minutes",
-    load: async () => (await import("../../bench/churn.ts")).benchChurn,
   }),
   part({
     name: "halt",
@@ -263,16 +194,7 @@ export const parts: readonly Part[] = [
     onlyNamed: "it takes six minutes, and needs root and curl",
     load: async () => (await import("./wan.ts")).benchWan,
   }),
-  checkoutPart("expansion", "reading a policy with a file and a list for each line", { lines: 500, times: 10 }),
-  checkoutPart("removals", "a start and a join with five years of removals", { removals: 1_825_000 }),
-  checkoutPart("checkin", "a bolt's own step for a check-in with nothing to do", { envoys: 5_000, rounds: 100 }),
-  checkoutPart("pattern-steps", "the single steps behind the figures of pattern", {}),
   checkoutPart("store", "commits and starts of the SQLite store", { commits: 4_000 }),
-  checkoutPart("copy", "what a standby costs its primary", { rounds: 7 }),
-  checkoutPart("disk", "what counting commits and reading the database from the disk cost", {
-    rounds: 5,
-    runs: 50_000,
-  }),
   checkoutPart(
     "pages",
     "the web pages of a large spanner",
