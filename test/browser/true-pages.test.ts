@@ -219,3 +219,18 @@ test("page, export and vigocli agree about a failed machine and those of a stopp
   await ann.visit("/audit?verb=freeze");
   await ann.sees("the same order as before");
 });
+
+test("while a bolt is stopped, a short name still finds its machine, and one that is removed is gone", async () => {
+  const hostname = "web2.east.example.com";
+  await ann.visit("/envoys");
+  await ann.page.getByLabel(`Select ${hostname}`).check();
+  const other = await ann.page.context().newPage();
+  await other.goto(`${server("east").url}/envoys/web2`);
+  await expect.poll(() => other.url()).toContain(hostname);
+  await other.getByRole("button", { name: "Remove" }).waitFor();
+  await cli(server("east"), ["envoys", "remove", hostname, "--yes"]);
+  await other.getByText("No bolt that answered serves such an envoy").waitFor();
+  expect.soft(await other.locator(".act button").count()).toBe(0);
+  await other.close();
+  await expect.poll(() => ann.page.locator(".selection").count()).toBe(0);
+});

@@ -36,9 +36,9 @@ export class RefusedByServer extends Error {
     return this.code === "REQUEST_INVALID" || this.code === "PATTERN_INVALID" || this.code === "CURSOR_INVALID";
   }
 
-  /** What was asked for does not exist, so an earlier answer is no longer true. */
-  get isGone(): boolean {
-    return this.code.endsWith("_UNKNOWN");
+  /** No bolt has such a machine. A silent bolt leaves that open, but its machines would be in this bolt's copy. */
+  get isNoEnvoy(): boolean {
+    return this.code === "ENVOY_UNKNOWN" || this.code === "ANSWERS_MISSING";
   }
 }
 

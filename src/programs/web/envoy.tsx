@@ -37,7 +37,8 @@ export function EnvoyPage({ id }: { id: string }): JSX.Element {
   const run = useLive(() => ask("run-show", { envoy: id, number: chosen }), `${id} ${chosen}`);
   const runs = useLive(() => ask("runs", { envoy: id, limit: historyRows }), id);
   const current = envoy.value.value;
-  if (current === null) return <WithoutRecord id={id} envoy={envoy} run={run} runs={runs} />;
+  if (current === null || envoy.trouble.value?.refusal?.isNoEnvoy === true)
+    return <WithoutRecord id={id} envoy={envoy} run={run} runs={runs} />;
   // A bolt that an envoy has just come to has not heard of its runs, but they are there.
   const newest = runs.value.value?.runs[0];
   const { hostname, duplicate, moving, boltName, unserved } = current.envoy;
@@ -115,7 +116,7 @@ function WithoutRecord({ id, envoy, run, runs }: Answers): JSX.Element {
     return (
       <>
         <Loading title="Envoy" cli={cli} columns={["Outcome", "Resource"]} about={envoy} />
-        {envoy.trouble.value?.refusal?.isGone === true && (
+        {envoy.trouble.value?.refusal?.isNoEnvoy === true && (
           <ShortName text={id} to={(name) => `/envoys/${name}${location.search}`} />
         )}
       </>

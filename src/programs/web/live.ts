@@ -194,7 +194,7 @@ class Asked<Value> implements Live<Value> {
       const refusal = caught instanceof RefusedByServer ? caught : null;
       const sinceMs = this.trouble.value?.sinceMs ?? performance.now();
       this.trouble.value = { refusal, sinceMs, retryAtMs: performance.now() + waitMs };
-      if (refusal?.isGone === true) this.#value.value = null;
+      if (refusal?.code.endsWith("_UNKNOWN") === true) this.#value.value = null;
       if (refusal?.isFinal === true) this.leave();
       return waitMs;
     }

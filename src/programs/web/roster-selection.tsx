@@ -51,7 +51,7 @@ async function dropIfGone(envoys: readonly EnvoyJson[]): Promise<void> {
     const refusal: unknown = await ask("envoy-show", { envoy: one.envoy, source: "local" }).catch(
       (caught: unknown) => caught,
     );
-    if (refusal instanceof RefusedByServer && refusal.isGone) select([one], false);
+    if (refusal instanceof RefusedByServer && refusal.isNoEnvoy) select([one], false);
   }
 }
 
