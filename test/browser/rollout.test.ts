@@ -51,6 +51,16 @@ test("a halt shows with its cause, and the rollout is resumed, halted, freed of 
   await ann.expectSound();
   await ann.close();
   await ann.sees("ann halted it on server east: latency is up");
+  expectAnswer(await east.ask("config-freeze", { pattern: "*", reason: "sale" }), "pause-ordered");
+  await ann.sees("1 frozen or held");
+  const exception = "Frozen and held machines keep the version that they have.";
+  expect.soft(await ann.page.locator("main").innerText()).toContain(exception);
+  await ann.begin("Resume");
+  await ann.sees("The version will go on to 1 more machine");
+  expect.soft(await ann.form.innerText()).toContain(exception);
+  expect.soft(await ann.form.innerText()).toContain("although ann halted it");
+  await ann.close();
+  await ann.order("Unfreeze", "Ended:");
   await ann.order("Resume", "The rollout goes on.");
   await server("west").end("SIGKILL");
   await ann.sees("it waits for west");

@@ -281,6 +281,12 @@ export function retryTexts({ halts, takenBack }: RolloutJson): string[] {
   return isRefused ? [retryText] : [];
 }
 
+/** `keeping` counts frozen and held machines too, which need not be on the base, and do not go on with their wave. */
+export function pausedTexts({ waves }: RolloutJson): string[] {
+  const isAny = waves.some(({ paused = 0 }) => paused > 0);
+  return isAny ? ["Frozen and held machines keep the version that they have."] : [];
+}
+
 const retryText =
   "A resume makes machines that refuse the version try it again. To continue without one, first hold it with vigocli envoys hold.";
 
@@ -310,7 +316,7 @@ export function remarksOf(rollout: RolloutJson): string[] {
     ...(returned === undefined
       ? []
       : [`These bolts have come back, and their machines get the version in the last wave: ${returned.join(", ")}.`]),
-    ...(keeping > 0 ? [keepingText(rollout)] : []),
+    ...(keeping > 0 ? [keepingText(rollout), ...pausedTexts(rollout)] : []),
     ...(rollout.lacksBase === true ? [lackedBaseText(rollout)] : []),
   ];
 }

@@ -1,7 +1,7 @@
 /** The orders about a rollout: halt, resume, abort, and going on without a bolt. Each names the version on the page. */
 import type { JSX } from "preact";
-import type { RolloutJson } from "../../../adapters/status/rollout-json.ts";
-import { haltText, retryTexts } from "../../../adapters/status/rollout-text.ts";
+import type { HaltJson, RolloutJson } from "../../../adapters/status/rollout-json.ts";
+import { haltText, pausedTexts, retryTexts } from "../../../adapters/status/rollout-text.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { commandFor, optionText } from "../command.ts";
 import { KeptBack } from "../pauses.tsx";
@@ -36,7 +36,9 @@ function halt({ version }: RolloutJson): OrderDefinition<"rollout-halt"> {
   };
 }
 
-function resume({ version }: RolloutJson): OrderDefinition<"rollout-resume"> {
+function resume({ version, halts }: RolloutJson): OrderDefinition<"rollout-resume"> {
+  // Only the status says who ordered a halt.
+  const named = (one: HaltJson): string => haltText(halts.find(({ wallMs, by }) => by && wallMs === one.wallMs) ?? one);
   return {
     verb: "rollout-resume",
     label: "Resume",
@@ -46,7 +48,8 @@ function resume({ version }: RolloutJson): OrderDefinition<"rollout-resume"> {
     preview: ({ rollout }) => (
       <p>
         <b>The version will go on to {countText(rollout.keeping, "more machine")},</b> although{" "}
-        {rollout.halts.map(haltText).join(", and ")}. Other machines can halt it again. {retryTexts(rollout)}
+        {rollout.halts.map(named).join(", and ")}. Other machines can halt it again. {retryTexts(rollout)}{" "}
+        {pausedTexts(rollout)}
       </p>
     ),
     objection: ({ isNew }) => (isNew ? null : "The rollout is not halted."),
