@@ -17,7 +17,7 @@ import { createEd25519, type SignatureCounts } from "./ed25519.ts";
 /** A slow check takes 1.4 ms, so these limits per second spend at most 7 % of a core. */
 const slowPerKey = 10;
 const slowInAll = 50;
-/** A new key takes 2 ms: so strangers may cost a second once, and then 13 % of a core. */
+/** A new key takes up to 2 ms: so strangers may cost a second once, and then 13 % of a core. */
 const strangeKeysAtOnce = 512;
 const strangeKeysPerSecond = 64;
 

@@ -18,6 +18,7 @@ import { secondUs } from "../../core/kernel/time.ts";
 import type { KeyPair, SignatureScheme } from "../../core/driver/keys.ts";
 import { isAcceptableKey } from "./accepted-key.ts";
 import { BoundedCache } from "./bounded-cache.ts";
+import { hasPrimeOrder } from "./prime-order.ts";
 import "./install-sha256.ts";
 
 // noble's synchronous calls work only once this slot is filled.
@@ -51,7 +52,7 @@ export interface SignatureCounts {
 export interface Ed25519 extends SignatureScheme {
   /** As `verify`, but with "deferred" apart from "invalid". */
   judge(publicKey: Uint8Array, bytes: Uint8Array, signature: Uint8Array): SignatureVerdict;
-  /** Whether the verdict on this key is remembered; a new one takes two milliseconds. */
+  /** Whether the verdict on this key is remembered; a new one that is refused takes over a millisecond. */
   remembersKey(publicKey: Uint8Array): boolean;
   counts(): SignatureCounts;
 }
@@ -121,7 +122,7 @@ class NodeEd25519 implements Ed25519 {
   #accepts(publicKey: Uint8Array, name: string): boolean {
     const known = this.#verdicts.get(name);
     if (known !== undefined) return known;
-    const verdict = isAcceptableKey(publicKey);
+    const verdict = hasPrimeOrder(publicKey) || isAcceptableKey(publicKey);
     this.#verdicts.put(name, verdict);
     return verdict;
   }

@@ -1,6 +1,9 @@
 /** Our own edge vectors: the table of verdicts that every bolt must reach, on every Node version. */
+import { createHash } from "node:crypto";
 import { expect, test } from "vitest";
+import { isAcceptableKey } from "../../../../src/adapters/crypto/accepted-key.ts";
 import { createEd25519, isValidByNode, isValidByZip215 } from "../../../../src/adapters/crypto/ed25519.ts";
+import { hasPrimeOrder } from "../../../../src/adapters/crypto/prime-order.ts";
 import { buildEdge, torsion, type EdgeShape } from "../../../support/edge-signatures.ts";
 
 interface EdgeCase {
@@ -132,4 +135,24 @@ test("SE-1 T10 bytes that are no point of the curve are refused", () => {
   expect(signatures.acceptsKey(new Uint8Array(32).fill(255))).toBe(false);
   expect(signatures.acceptsKey(Uint8Array.of(2, ...new Uint8Array(31)))).toBe(false);
   expect(signatures.acceptsKey(new Uint8Array(0))).toBe(false);
+});
+
+test("SE-1 SE-3 T10 X25519 and noble agree on every kind of key", () => {
+  const eighths = Array.from({ length: 8 }, (_, at) => at);
+  const p = 2n ** 255n - 19n;
+  // These are the first and last values of y, and all that are not canonical.
+  const ys = Array.from({ length: 40 }, (_, at) => [BigInt(at), p + 18n - BigInt(at)]).flat();
+  const keys = [
+    ...table.map(({ shape }) => buildEdge(shape).publicKey),
+    ...eighths.map((at) => torsion(at).toBytes()),
+    ...eighths.flatMap((seed) => eighths.map((keyTorsion) => buildEdge({ seed, keyTorsion, rTorsion: 0 }).publicKey)),
+    ...ys.map((y) => Uint8Array.fromHex(y.toString(16).padStart(64, "0")).reverse()),
+    // Half of all bytes are no point, and one in sixteen is an acceptable key.
+    ...Array.from({ length: 400 }, (_, at) => new Uint8Array(createHash("sha256").update(String(at)).digest())),
+  ];
+  const withBothSigns = keys.flatMap((key) => [key, key.with(31, (key[31] ?? 0) ^ 128)]);
+  const accepted = withBothSigns.filter(isAcceptableKey);
+  expect(withBothSigns.filter(hasPrimeOrder)).toEqual(accepted);
+  expect(accepted.length).toBeGreaterThan(50);
+  expect([new Uint8Array(31), new Uint8Array(33)].filter(hasPrimeOrder)).toEqual([]);
 });
