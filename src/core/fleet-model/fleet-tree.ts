@@ -36,14 +36,16 @@ export interface ChunkPart {
 const chunkDomain = encodeUtf8("vigo.fleet-chunk.1\0");
 const rootDomain = encodeUtf8("vigo.fleet-root.1\0");
 
-/** Shared by the many chunks without moved rows. */
+/** Shared by the many chunks without rows of some kind. */
 const none: readonly FleetRow[] = [];
+const orNone = (rows: readonly FleetRow[]): readonly FleetRow[] => (rows.length === 0 ? none : rows);
 
 /** One or more ordered rows; immutable. */
 export class Chunk {
   readonly rows: readonly FleetRow[];
   #digest: string | null = null;
   #moved: readonly FleetRow[] | null = null;
+  #takenOut: readonly FleetRow[] | null = null;
   #hostnames: string | null = null;
 
   constructor(rows: readonly FleetRow[]) {
@@ -58,11 +60,12 @@ export class Chunk {
 
   /** Rows of envoys that have been at another bolt; computed on first use. */
   moved(): readonly FleetRow[] {
-    if (this.#moved === null) {
-      const moved = this.rows.filter(isMoved);
-      this.#moved = moved.length === 0 ? none : moved;
-    }
-    return this.#moved;
+    return (this.#moved ??= orNone(this.rows.filter(isMoved)));
+  }
+
+  /** Rows of envoys that were taken out, which have a higher placement than the envoy's last; computed on first use. */
+  takenOut(): readonly FleetRow[] {
+    return (this.#takenOut ??= orNone(this.moved().filter((row) => !isServedRow(row))));
   }
 
   /** Whether any hostname contains `part`. All are joined on first use, because one text is faster to search. */

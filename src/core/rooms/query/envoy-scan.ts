@@ -99,7 +99,7 @@ export function continueScan(
 ): { readonly progress: ScanProgress; readonly cost: number } {
   const { sort, descending, after, limit } = query;
   invariant(!progress.isDone, "a scan is continued after its end");
-  // Otherwise `takenOutOf` would get a negative count, which `slice` reads as "all but so many".
+  // Otherwise `slice` would get a negative count, which it reads as "all but so many".
   invariant(progress.takenOut.length <= takenOutMax, "a scan has more removed envoys than a page may carry");
   const start = progress.at ?? (sort === "hostname" ? after : null);
   const kept = [...progress.kept];
@@ -116,7 +116,7 @@ export function continueScan(
       // An outdated row in another fleet may match by policy state or facts although nothing here does, so the merge
       // still needs the removals. A hostname that rules out a row here rules it out there too.
       if (query.filter.policyState !== null || query.filter.facts !== undefined)
-        takenOut.push(...takenOutOf(chunk, takenOutMax - takenOut.length));
+        takenOut.push(...chunk.takenOut().slice(0, takenOutMax - takenOut.length));
       at = rows.at(-1) ?? at;
       continue;
     }
@@ -139,14 +139,6 @@ export function continueScan(
   }
   if (sort !== "hostname") keepFirstPage(kept, query);
   return { progress: { at, kept, takenOut, isDone: true }, cost: budget - left };
-}
-
-/** The first rows of envoys that were taken out. Such a row has a higher placement than the envoy's last. */
-function takenOutOf(chunk: Chunk, most: number): readonly FleetRow[] {
-  return chunk
-    .moved()
-    .filter((row) => !isServedRow(row))
-    .slice(0, most);
 }
 
 /** Returns a test whether a row comes after the query's cursor. It must be given the rows in scan order. */

@@ -78,7 +78,7 @@ function versionFor(
   history: FleetHistory,
   world: World,
 ): { readonly version: FleetVersion; readonly proof: SignedBeacon | null } | null {
-  if (history.treeAt(requested) !== null) return { version: requested, proof: null };
+  if (history.has(requested)) return { version: requested, proof: null };
   // Only a beacon proves this bolt's own fleet, and the caller receives those directly.
   if (author === world.self) return null;
   const { proof } = required(room.replicas.get(author), "the copy of a fleet is missing");

@@ -7,7 +7,7 @@
  * Nothing here changes the state of the bolt, so a status may ask. The fleets are immutable, and are the same objects
  * for as long as nothing changes.
  */
-import { isServedRow, type FleetRow } from "../../../fleet-model/fleet-row.ts";
+import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
 import { FleetTree, servedRowsOf, type RowChange } from "../../../fleet-model/fleet-tree.ts";
 import { compareHeights } from "../../../fleet-model/placement.ts";
 import { memoized } from "../../../kernel/collections.ts";
@@ -96,7 +96,7 @@ export function removalsOf(rows: readonly FleetRow[]): RowChange[] {
 
 /** A fleet without the rows of removed machines. */
 export const servedIn: (tree: FleetTree) => FleetTree = memoized((tree: FleetTree) =>
-  tree.with(removalsOf(tree.chunks.flatMap((chunk) => chunk.moved().filter((row) => !isServedRow(row))))),
+  tree.with(removalsOf(tree.chunks.flatMap((chunk) => chunk.takenOut()))),
 );
 
 /**
