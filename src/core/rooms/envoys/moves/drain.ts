@@ -122,7 +122,7 @@ export function continueDrain(room: EnvoysRoom, ctx: EnvoysContext): void {
   if (drain === null || drainAt === null || drainAt > now) return;
   moves.drainAt = after(now, moveInterval);
   if (ctx.world.storeFailed !== null) return;
-  if (moves.toDrain.length === 0) moves.toDrain = [...room.ledger.awaitedEnvoys()].reverse();
+  if (moves.toDrain.length === 0) moves.toDrain = stackToMove(room);
   if (moves.toDrain.length === 0) return;
   const others = targets(ctx.world);
   let begun = 0;
@@ -131,6 +131,17 @@ export function continueDrain(room: EnvoysRoom, ctx: EnvoysContext): void {
     if (envoy === undefined) return;
     if (handOverDrained(room, envoy, drain, others, ctx)) begun++;
   }
+}
+
+/**
+ * The envoys to move, with the first on top. They go in the order of the fleet, so that the moves of one second change few
+ * of its chunks. Every bolt builds, hashes and stores each changed chunk anew, and scattered moves would change all.
+ */
+export function stackToMove({ ledger, ownFleet }: EnvoysRoom): EnvoyId[] {
+  const unlisted = new Set(ledger.awaitedEnvoys());
+  const listed: EnvoyId[] = [];
+  for (const { envoy } of ownFleet.last()?.tree.rows() ?? []) if (unlisted.delete(envoy)) listed.push(envoy);
+  return [...listed, ...unlisted].reverse();
 }
 
 /** Offers the envoy to its target, or records that it has none. Returns false when it is skipped for now. */

@@ -46,6 +46,7 @@ import {
   homeTarget,
   isBackedOff,
   movePageMax,
+  stackToMove,
   stragglers,
   targets,
   moveInterval,
@@ -91,7 +92,7 @@ export function rebalanceAfter(room: EnvoysRoom, request: RebalanceRequest): Reb
 /** Puts a stored rebalance into effect, from the first envoy on. */
 export function applyRebalance(room: EnvoysRoom, rebalance: Rebalance | null, ctx: EnvoysContext): void {
   room.moves.rebalance = rebalance;
-  room.moves.toRebalance = rebalance === null ? [] : [...room.ledger.awaitedEnvoys()];
+  room.moves.toRebalance = rebalance === null ? [] : stackToMove(room);
   if (room.moves.drain === null) room.moves.refused.clear();
   // The next step stays due when it was, so that repeated requests do not hold it up.
   room.moves.rebalanceAt = rebalance === null ? null : (room.moves.rebalanceAt ?? after(ctx.world.now, moveInterval));

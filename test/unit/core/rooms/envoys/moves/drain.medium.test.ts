@@ -82,6 +82,14 @@ test("envoys whose hostname another active bolt claims go there", () => {
   expect(served(verdict, "b1")).toBe(0);
 });
 
+test("machines go in the order of their hostnames, so that one second of a drain changes few chunks of a fleet", () => {
+  const pause = "  - {at: 62500ms, do: drain-order, on: b1, bolt: b1, order: pause}";
+  const { world } = playLines([...four, drain(", to: b3, rate: 10"), pause, "settle: 30s"]).run;
+  const fleet = world.envoys.toSorted((a, b) => (a.hostname < b.hostname ? -1 : 1));
+  const bolts = fleet.flatMap((envoy) => servingBolts(envoy, world.processes).map(({ name }) => name));
+  expect(bolts).toEqual(Array.from({ length: 60 }, (_, at) => (at < 20 ? "b3" : "b1")));
+});
+
 test("DR-1 wherever the drained bolt dies, its drain goes on and nobody is lost", () => {
   for (let number = 0; number < 60; number += 3) {
     const death = `  - {at: 60s, fault: crash-at-effect, bolt: b1, number: ${number}, until: 70s}`;
