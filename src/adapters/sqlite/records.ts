@@ -58,7 +58,7 @@ export function highWaterColumns({ author, incarnation, number }: PlainHighWater
 }
 
 export function settingColumns({ name, value }: PlainSetting): readonly Value[] {
-  return withChecksum("setting", [utf8(name), utf8(value)]);
+  return withChecksum("setting", [name, value]);
 }
 
 export function envoyColumns({ key, payload }: PlainEnvoy): readonly Value[] {
@@ -82,7 +82,7 @@ export function policyColumns({ digest, payload }: PlainPolicy): readonly Value[
 }
 
 export function evidenceColumns({ about, wallMs, text }: PlainEvidence): readonly Value[] {
-  return withChecksum("evidence", [about, wallMs, utf8(text)]);
+  return withChecksum("evidence", [about, wallMs, text]);
 }
 
 /** The record in this result row. Throws `DamagedRecord` naming it when its checksum is wrong. */
@@ -181,10 +181,6 @@ export function readEvidence(found: unknown): PlainEvidence {
   const evidence = { about: columns.bytes("about"), wallMs: columns.whole("wall_ms"), text: columns.text("text") };
   columns.check(evidenceColumns(evidence));
   return evidence;
-}
-
-function utf8(text: string): Uint8Array {
-  return new TextEncoder().encode(text);
 }
 
 /** A write in columns. The signed bytes are stored as they are, so that a restarted server relays the same ones. */

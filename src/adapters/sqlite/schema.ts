@@ -56,9 +56,6 @@ export const tablesOfLayout: ReadonlyMap<number, number> = new Map([
   [5, 14],
 ]);
 
-/** Free text is written and read as bytes, so that a zero character cuts nothing off. */
-const text = "CAST(? AS TEXT)";
-
 /**
  * Each statement writes one record, and overwrites an existing one where the rules of `Write` say so. Placeholders have
  * no numbers: some releases of Node treat numbers as names.
@@ -89,7 +86,7 @@ export const statements = {
     ON CONFLICT (author) DO UPDATE SET incarnation = excluded.incarnation, number = excluded.number,
     checksum = excluded.checksum
     WHERE (excluded.incarnation, excluded.number) > (high_water.incarnation, high_water.number)`,
-  setting: `INSERT INTO setting (name, value, checksum) VALUES (${text}, ${text}, ?)
+  setting: `INSERT INTO setting (name, value, checksum) VALUES (?, ?, ?)
     ON CONFLICT (name) DO UPDATE SET value = excluded.value, checksum = excluded.checksum`,
   envoy: `INSERT INTO envoy (key, payload, checksum) VALUES (?, ?, ?)
     ON CONFLICT (key) DO UPDATE SET payload = excluded.payload, checksum = excluded.checksum`,
@@ -112,11 +109,11 @@ export const statements = {
   policy: `INSERT INTO policy (digest, payload, checksum) VALUES (?, ?, ?)
     ON CONFLICT (digest) DO UPDATE SET payload = excluded.payload, checksum = excluded.checksum`,
   dropPolicy: "DELETE FROM policy WHERE digest = ?",
-  evidence: `INSERT INTO evidence (about, wall_ms, text, checksum) VALUES (?, ?, ${text}, ?)`,
+  evidence: "INSERT INTO evidence (about, wall_ms, text, checksum) VALUES (?, ?, ?, ?)",
   dropEvidence: "DELETE FROM evidence WHERE position <= (SELECT max(position) FROM evidence) - ?",
 } as const;
 
-/** Statements that read. */
+/** Statements that read. Free text is read as bytes, because Node 26.0 cuts it off at a zero character. */
 export const queries = {
   rows: "SELECT id, payload, signature, CAST(judged AS BLOB) AS judged, checksum FROM log_row ORDER BY position",
   profiles: "SELECT origin, genesis, term, incarnation, seq, hash, payload, signature, checksum FROM profile",
