@@ -2,7 +2,8 @@
  * The checksum that each record carries (ST-8), and reading columns back as what they must be. The checksum is the
  * first half of SHA-256 over the table's name and all columns, each with its length before it.
  */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
+import { equalBytes } from "../../core/kernel/bytes.ts";
 import type { Value } from "./connection.ts";
 
 /** A record whose checksum or columns are wrong. */
@@ -44,7 +45,7 @@ export class Columns {
    */
   check(expected: readonly Value[], derived?: Uint8Array): void {
     const isThere = (stored: Uint8Array): boolean =>
-      expected.some((value) => value instanceof Uint8Array && Buffer.compare(value, stored) === 0);
+      expected.some((value) => value instanceof Uint8Array && equalBytes(value, stored));
     if (!isThere(this.bytes("checksum")) || (derived !== undefined && !isThere(derived))) throw this.#damaged();
   }
 
@@ -55,12 +56,32 @@ export class Columns {
   }
 }
 
+/** Holds what is hashed of a small record. One call of the hash takes a third of the time of feeding it each column. */
+const scratch = Buffer.alloc(65_536);
+
 export function withChecksum(table: string, columns: readonly Value[]): readonly Value[] {
-  const hash = createHash("sha256").update(table);
+  let most = table.length;
+  for (const column of columns) most += 48 + (typeof column === "number" ? 0 : Buffer.byteLength(column));
+  const bytes = most <= scratch.length ? scratch : Buffer.alloc(most);
+  let end = putLatin1(table, bytes, 0);
   for (const column of columns) {
-    const bytes = typeof column === "number" ? String(column) : column;
-    const length = typeof bytes === "string" ? Buffer.byteLength(bytes) : bytes.length;
-    hash.update(`|${length}|`).update(bytes);
+    const value = typeof column === "number" ? String(column) : column;
+    const length = typeof column === "string" ? Buffer.byteLength(column) : value.length;
+    end = putLatin1(`|${length}|`, bytes, end);
+    if (typeof value !== "string") bytes.set(value, end);
+    else if (typeof column === "number") putLatin1(value, bytes, end);
+    else bytes.write(value, end);
+    end += length;
   }
-  return [...columns, new Uint8Array(hash.digest().subarray(0, 16))];
+  const digest = hash("sha256", new Uint8Array(bytes.buffer, bytes.byteOffset, end), "latin1");
+  const checksum = new Uint8Array(16);
+  putLatin1(digest, checksum, 0);
+  return [...columns, checksum];
+}
+
+/** Writes a byte for each character, as many as fit, and returns the end. For short text this beats `Buffer.write`. */
+function putLatin1(text: string, bytes: Uint8Array, start: number): number {
+  const end = Math.min(start + text.length, bytes.length);
+  for (let at = start; at < end; at++) bytes[at] = text.charCodeAt(at - start);
+  return end;
 }

@@ -150,9 +150,9 @@ export function readPresence(found: unknown): PlainPresence {
 export function readRun(found: unknown): PlainRun {
   const columns = new Columns("run", found);
   const { bytes, whole } = columns;
-  const when = { startedMs: whole("started_ms"), heldMs: whole("held_ms") };
   const run = {
-    ...when,
+    startedMs: whole("started_ms"),
+    heldMs: whole("held_ms"),
     envoy: bytes("envoy"),
     number: whole("number"),
     status: whole("status"),
@@ -247,10 +247,14 @@ const pushedFlag = 2;
 const signedOffFlag = 4;
 
 function plainRun({ envoy, run, heldMs }: StoredRun): PlainRun {
-  const { number, startedMs } = run;
-  const when = { startedMs: whole(startedMs), heldMs: whole(heldMs) };
-  const columns = { status: statuses.indexOf(statusOfRun(run)), payload: encodeRun(run) };
-  return { envoy: idBytes(envoy), number: whole(number), ...when, ...columns };
+  return {
+    envoy: idBytes(envoy),
+    number: whole(run.number),
+    startedMs: whole(run.startedMs),
+    heldMs: whole(heldMs),
+    status: statuses.indexOf(statusOfRun(run)),
+    payload: encodeRun(run),
+  };
 }
 
 /** The state that a start loads. Throws `DamagedRecord` when a record does not match its key. */

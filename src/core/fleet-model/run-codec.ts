@@ -5,7 +5,7 @@
  * The fields of the first release are frozen. Later fields are written as (number, length, value), with rising numbers.
  * On disk they follow the frozen ones; in messages they are a separate part, which an older bolt ignores (SK-8).
  */
-import { concat, decodeWhole, decoding, equalBytes, Malformed, readOrThrow, Reader, Writer } from "../kernel/bytes.ts";
+import { decodeWhole, decoding, equalBytes, Malformed, readOrThrow, Reader, Writer } from "../kernel/bytes.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
 import {
   runLimits,
@@ -27,7 +27,7 @@ const fingerprintBytes = 16;
 
 /** The encoding of a run on disk. */
 export function encodeRun(run: Run): Uint8Array {
-  return concat(encodeFirstFields(run), encodeLaterFields(run));
+  return putLaterFields(putFirstFields(new Writer(), run), run).finish();
 }
 
 export function decodeRun(bytes: Uint8Array): Run | Malformed {
@@ -37,7 +37,7 @@ export function decodeRun(bytes: Uint8Array): Run | Malformed {
 
 /** The two parts of a run in a message; the second is empty when there is nothing to say in it. */
 export function encodeRunParts(run: Run): { readonly run: Uint8Array; readonly more: Uint8Array } {
-  return { run: encodeFirstFields(run), more: encodeLaterFields(run) };
+  return { run: putFirstFields(new Writer(), run).finish(), more: putLaterFields(new Writer(), run).finish() };
 }
 
 /** Later fields that this build does not know are passed over. */
@@ -62,13 +62,12 @@ const countsNumber = 50;
 /** The highest count in the fields of the first release; if any is higher, all counts go into a later field too. */
 const firstCountMax = 1_000;
 
-function encodeLaterFields({ refusedPolicy, counts }: Run): Uint8Array {
-  const writer = new Writer();
+function putLaterFields(writer: Writer, { refusedPolicy, counts }: Run): Writer {
   if (refusedPolicy !== undefined) {
     writer.varint(refusedPolicyNumber).blob(new Writer().varint(refusedPolicy).finish());
   }
   if (isLarge(counts)) writer.varint(countsNumber).blob(encodeCounts(counts, runLimits.resources));
-  return writer.finish();
+  return writer;
 }
 
 /** Adds the later fields to a run. `unknown` says what to do with a field that this build does not know. */
@@ -95,10 +94,13 @@ function isLarge({ ok, changed, failed, skipped }: RunCounts): boolean {
   return Math.max(ok, changed, failed, skipped) > firstCountMax;
 }
 
-function encodeCounts({ ok, changed, failed, skipped }: RunCounts, most: number): Uint8Array {
-  const writer = new Writer();
+function encodeCounts(counts: RunCounts, most: number): Uint8Array {
+  return putCounts(new Writer(), counts, most).finish();
+}
+
+function putCounts(writer: Writer, { ok, changed, failed, skipped }: RunCounts, most: number): Writer {
   for (const count of [ok, changed, failed, skipped]) writer.varint(Math.min(count, most));
-  return writer.finish();
+  return writer;
 }
 
 function readCounts(reader: Reader, most: number): RunCounts {
@@ -106,31 +108,32 @@ function readCounts(reader: Reader, most: number): RunCounts {
   return { ok: count(), changed: count(), failed: count(), skipped: count() };
 }
 
-function encodeFirstFields(run: Run): Uint8Array {
-  const writer = new Writer().varint(run.number).byte(triggers.indexOf(run.trigger)).fixed(fromHex(run.fingerprint));
+function putFirstFields(writer: Writer, run: Run): Writer {
+  writer.varint(run.number).byte(triggers.indexOf(run.trigger)).hex(run.fingerprint);
   writer.varint(run.policyVersion).varint(run.startedMs).varint(run.tookMs);
-  writer.fixed(encodeCounts(run.counts, firstCountMax));
+  putCounts(writer, run.counts, firstCountMax);
   writer.list(run.outcomes, (to, { id, result, detail }) => to.text(id).byte(results.indexOf(result)).text(detail));
-  return writer
-    .byte(run.error === null ? 0 : 1)
-    .text(run.error ?? "")
-    .finish();
+  return writer.byte(run.error === null ? 0 : 1).text(run.error ?? "");
 }
 
 function readRun(reader: Reader): Run {
-  const head = { number: reader.varint(), trigger: reader.oneOf(triggers) };
-  const of = { fingerprint: toHex(reader.fixed(fingerprintBytes)), policyVersion: reader.varint() };
-  const when = { startedMs: reader.varint(), tookMs: upTo(reader, runLimits.tookMs) };
-  const counts = readCounts(reader, firstCountMax);
-  const outcomes = reader.list(runLimits.outcomes, (from) => ({
-    id: from.text(runLimits.idBytes),
-    result: from.oneOf(results),
-    detail: from.text(runLimits.detailBytes),
-  }));
-  const isError = reader.oneOf([false, true]);
-  const error = reader.text(isError ? runLimits.errorBytes : 0);
-  if (head.number < 1) throw new Malformed("a run without a number");
-  return { ...head, ...of, ...when, counts, outcomes, error: isError ? error : null };
+  const run = {
+    number: reader.varint(),
+    trigger: reader.oneOf(triggers),
+    fingerprint: toHex(reader.fixed(fingerprintBytes)),
+    policyVersion: reader.varint(),
+    startedMs: reader.varint(),
+    tookMs: upTo(reader, runLimits.tookMs),
+    counts: readCounts(reader, firstCountMax),
+    outcomes: reader.list(runLimits.outcomes, (from) => ({
+      id: from.text(runLimits.idBytes),
+      result: from.oneOf(results),
+      detail: from.text(runLimits.detailBytes),
+    })),
+    error: reader.oneOf([false, true]) ? reader.text(runLimits.errorBytes) : reader.text(0) || null,
+  };
+  if (run.number < 1) throw new Malformed("a run without a number");
+  return run;
 }
 
 export function encodeHealth(health: Health): Uint8Array {
