@@ -12,7 +12,7 @@ import { decodeHealth, decodeRun, encodeHealth, encodeRun } from "../../src/core
 import type { Health } from "../../src/core/fleet-model/run.ts";
 import type { CopiesPort, Ports, StorePort } from "../../src/core/driver/ports.ts";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
-import type { CopiedWrite, LoadPage, SavedState, StoredRun, Write } from "../../src/core/protocol/durable.ts";
+import type { LoadPage, SavedState, ScanPage, StoredRun, Write } from "../../src/core/protocol/durable.ts";
 import type { SavedFleetCopy } from "../../src/core/protocol/fleet.ts";
 import type { SignedProfile } from "../../src/core/roster/profile.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
@@ -142,7 +142,7 @@ export class Storage {
     return page.type === "scan" ? { ...page, writes: page.writes.flatMap((write) => this.#scanned(write)) } : page;
   }
 
-  #scanned(write: CopiedWrite): CopiedWrite[] {
+  #scanned(write: ScanPage["writes"][number]): ScanPage["writes"] {
     if (write.type === "row") return this.#row(write.row).map((row) => ({ ...write, row }));
     if (write.type === "profile") return this.#profile(write.profile).map((profile) => ({ ...write, profile }));
     if (write.type === "envoy") return this.#envoy(write).map((entry) => ({ ...write, ...entry }));

@@ -6,10 +6,19 @@ import { adoptRestored, SqliteCopies, type CopiesOptions } from "../../src/adapt
 import { StoredCopies } from "../../src/adapters/store/stored-copies.ts";
 import { StoredState } from "../../src/adapters/store/stored-state.ts";
 import { cursorAfter, firstCursor } from "../../src/core/copy/sender-state.ts";
-import type { LogEntry, ScanCursor } from "../../src/core/protocol/copy.ts";
-import type { CopyOperation, CopyOutcome, LoadPage, LoadQuery, Write } from "../../src/core/protocol/durable.ts";
+import { readOrThrow } from "../../src/core/kernel/bytes.ts";
+import type { LogEntry, ScanCursor, ScanQuery } from "../../src/core/protocol/copy.ts";
+import type {
+  CopyOperation,
+  CopyOutcome,
+  LoadPage,
+  LoadQuery,
+  ScanPage,
+  Write,
+} from "../../src/core/protocol/durable.ts";
+import { decodeWrites } from "../../src/core/wire/writes.ts";
 import { contentOf } from "../support/copy-ends.ts";
-import { idOf, settingWrite, signatures, writesOfAllKinds } from "../support/durable-writes.ts";
+import { idOf, runOf, runWrite, settingWrite, signatures, writesOfAllKinds } from "../support/durable-writes.ts";
 import { memoryDisk, simulatedDisk, sqliteDisk } from "../support/store-disks.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { startJoinedThread } from "../support/joined-code.ts";
@@ -45,17 +54,52 @@ test.each([memoryDisk, simulatedDisk, sqliteDisk])("store %#: log and scans", as
   for (let cursor: ScanCursor | null = firstCursor; cursor !== null;) {
     const page = await load({ type: "scan", ...cursor, limit: 2, heldSinceMs: 0 });
     if (page.type !== "scan") throw new Error(`${cursor.table} is ${page.type}`);
-    scanned.apply(page.writes);
+    scanned.apply(writesIn(page));
     cursor = cursorAfter(cursor, page.next);
   }
   expect(contentOf(scanned)).toEqual(contentOf(written));
   const recent = await load({ type: "scan", table: "runs", after: "", limit: 9, heldSinceMs: 4 });
-  expect(recent).toHaveProperty("writes.length", 2);
+  expect(writesIn(recent)).toHaveLength(2);
   await opened.close();
   const again = await disk.open();
   expect(again.saved.log).toEqual({ position: entryOf(7).position, end: 140_087 });
   await again.close();
 });
+
+test.each([memoryDisk, simulatedDisk, sqliteDisk])(
+  "store %#: a page of a scan ends at its size",
+  async (createDisk) => {
+    const opened = await createDisk().open();
+    const large = "x".repeat(900);
+    const records = [1, 2, 3, 4].flatMap((at) => [
+      settingWrite(`s${at}`, large),
+      runWrite("x", runOf(at, { error: large })),
+    ]);
+    opened.store.commit(records, () => undefined);
+    for (const table of ["settings", "runs"] as const) {
+      const scan = async (over: Partial<ScanQuery>): Promise<ScanPage> => {
+        const query = { type: "scan", table, after: "", limit: 9, heldSinceMs: 0, ...over } as const;
+        const loading = new Promise<LoadPage>((done) => opened.store.load(query, done));
+        await opened.settle();
+        return (await loading) as ScanPage;
+      };
+      const first = await scan({ bytesMax: 2_000 });
+      expect(first).toEqual({ ...(await scan({ limit: 3 })), limit: 3 });
+      const rest = await scan({ after: first.next ?? "", bytesMax: 2_000 });
+      expect([...writesIn(first), ...writesIn(rest)]).toEqual(writesIn(await scan({})));
+      expect(rest.next).toBeNull();
+    }
+    await opened.close();
+  },
+);
+
+/** The writes of a page, as a standby gets them. */
+function writesIn(page: LoadPage): readonly Write[] {
+  if (page.type !== "scan") throw new Error(`the page is ${page.type}`);
+  return page.writes.flatMap((write) =>
+    write.type === "encoded" ? readOrThrow(decodeWrites(write.bytes, signatures)) : [write],
+  );
+}
 
 type Perform = (operation: CopyOperation) => Promise<CopyOutcome> | CopyOutcome;
 const bolt = idOf("one");

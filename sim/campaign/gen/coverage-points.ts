@@ -46,6 +46,7 @@ export const coveragePoints: readonly string[] = [
   "a member showed its admission to a bolt that did not know it",
   "a member without its database came back by another invite",
   "a new machine started on the candidate",
+  "a page of a check ended at its size",
   "a primary took its database back from the copy",
   "a push met a hand-over",
   "a record changed while its envoy was being offered",

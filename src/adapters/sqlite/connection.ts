@@ -6,6 +6,7 @@ export type Value = string | number | Uint8Array;
 export interface Statement {
   run(...values: readonly Value[]): unknown;
   all(...values: readonly Value[]): readonly unknown[];
+  iterate(...values: readonly Value[]): Iterable<unknown>;
 }
 
 /** One open database; every call waits for the disk. Failures are errors with SQLite's number in `errcode`. */

@@ -4,9 +4,9 @@
  */
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import type {
-  CopiedWrite,
   LoadPage,
   SavedState,
+  ScanPage,
   StoredPolicyQuery,
   StoredRunQuery,
   StoreFailure,
@@ -125,10 +125,9 @@ export interface StoredRecords extends Pick<SavedState, "log" | "removalPages"> 
 }
 
 /** A page of a table: as writes, or as records that the server's thread turns into writes. */
-export interface ScannedRecords {
-  readonly writes?: readonly CopiedWrite[];
+export interface ScannedRecords extends Pick<ScanPage, "next" | "limit"> {
+  readonly writes?: ScanPage["writes"];
   readonly saved?: Partial<StoredRecords>;
-  readonly next: string | null;
 }
 
 /** Why commits fail: for the core, and in words for the log. */

@@ -8,7 +8,7 @@ import type { Connection } from "./connection.ts";
 import { readFleetCopies } from "./fleet-copies.ts";
 import { loadJournal } from "./journal.ts";
 import type { ReadThrough } from "./messages.ts";
-import { heldRun } from "./runs.ts";
+import { soundRun } from "./runs.ts";
 import { scanRecords } from "./scan.ts";
 import { countOf } from "./tally.ts";
 
@@ -32,7 +32,7 @@ function damagedRuns(connection: Connection, isStopped: () => boolean): number {
   for (let after: number | undefined = -1; after !== undefined && !isStopped();) {
     // The column is the table's integer key.
     const found = page.all(after) as readonly { readonly position: number }[];
-    damaged += found.length - found.flatMap(heldRun).length;
+    damaged += found.filter((row) => soundRun(row) === null).length;
     after = found.at(-1)?.position;
   }
   return damaged;

@@ -2,10 +2,12 @@
 import { Malformed } from "../../core/kernel/bytes.ts";
 import { envoyIdOf, idBytes } from "../../core/kernel/id.ts";
 import { decodeRun, statuses } from "../../core/fleet-model/run-codec.ts";
+import type { Run } from "../../core/fleet-model/run.ts";
 import { runPageMax, type StoredRun, type LoadPage, type StoredRunQuery } from "../../core/protocol/durable.ts";
 import { runPage } from "../store/stored-runs.ts";
 import type { Connection, Value } from "./connection.ts";
 import { DamagedRecord } from "./columns.ts";
+import type { PlainRun } from "./messages.ts";
 import { readRun } from "./records.ts";
 import { lastNamesIn } from "../../core/protocol/last-names.ts";
 import { lastNameReader, namesakesOf } from "./last-names.ts";
@@ -33,14 +35,20 @@ export function loadRuns(
   }
 }
 
-/** Decodes a stored run; the list is empty for a damaged record. */
-export function heldRun(columns: unknown): StoredRun[] {
+/** The list is empty for a damaged record. */
+function heldRun(columns: unknown): StoredRun[] {
+  const sound = soundRun(columns);
+  return sound === null ? [] : [{ envoy: envoyIdOf(sound.stored.envoy), heldMs: sound.stored.heldMs, run: sound.run }];
+}
+
+/** Checks and decodes a stored run; null for a damaged record. */
+export function soundRun(columns: unknown): { readonly stored: PlainRun; readonly run: Run } | null {
   try {
-    const { envoy, payload, heldMs } = readRun(columns);
-    const run = decodeRun(payload);
-    return run instanceof Malformed ? [] : [{ envoy: envoyIdOf(envoy), heldMs, run }];
+    const stored = readRun(columns);
+    const run = decodeRun(stored.payload);
+    return run instanceof Malformed ? null : { stored, run };
   } catch (caught) {
-    if (caught instanceof DamagedRecord) return [];
+    if (caught instanceof DamagedRecord) return null;
     throw caught;
   }
 }

@@ -5,14 +5,15 @@
 import type { CopiedTable, ScanQuery } from "../../core/protocol/copy.ts";
 import type { LoadPage } from "../../core/protocol/durable.ts";
 import type { Verifier } from "../../core/wire/signatures.ts";
-import { savedWrites } from "../store/stored-scan.ts";
+import { encodePastRuns } from "../../core/wire/writes.ts";
+import { savedWrites, takePage } from "../store/stored-scan.ts";
 import { evidenceLimit } from "../store/stored-state.ts";
 import type { Connection } from "./connection.ts";
 import { DamagedRecord } from "./columns.ts";
 import { loadJournal } from "./journal.ts";
 import type { ScannedRecords, StoredRecords } from "./messages.ts";
 import * as records from "./records.ts";
-import { heldRun } from "./runs.ts";
+import { soundRun } from "./runs.ts";
 import { queries } from "./schema.ts";
 import { settingsAfter } from "./settings.ts";
 
@@ -29,6 +30,14 @@ const keyed = {
   presence: ["presence", "key", records.readPresence],
   policies: ["policies", "digest", records.readPolicy],
 } as const satisfies Record<Keyed, readonly [keyof StoredRecords, string, unknown]>;
+
+/** The columns of a run that give its place and its size. The payload of a damaged one may be anything. */
+interface RunRow {
+  readonly started_ms: number;
+  readonly envoy: Uint8Array;
+  readonly number: number;
+  readonly payload: Uint8Array | null;
+}
 
 const nothing: StoredRecords = {
   rows: [],
@@ -59,12 +68,12 @@ export function scanRecords(connection: Connection, query: ScanQuery): ScannedRe
     return { writes, next: page.more ? String(page.records.at(-1)?.seq) : null };
   }
   const [name, key, read] = keyed[table];
-  const found = rowsAfter(connection, table, Buffer.from(after, "hex"), limit) as Record<string, Uint8Array>[];
-  const last = found[limit - 1]?.[key];
-  return { saved: { [name]: found.map((one) => read(one)) }, next: last === undefined ? null : hex(last) };
+  const rows = rowsAfter(connection, table, Buffer.from(after, "hex"), limit) as Iterable<Record<string, Uint8Array>>;
+  const { found, last, ...cut } = takePage(rows, query, ({ value }) => value?.length ?? 0);
+  return { saved: { [name]: found.map((one) => read(one)) }, next: last?.[key]?.toHex() ?? null, ...cut };
 }
 
-function rowsAfter(connection: Connection, table: Keyed, after: Uint8Array, limit: number): readonly unknown[] {
+function rowsAfter(connection: Connection, table: Keyed, after: Uint8Array, limit: number): Iterable<unknown> {
   if (table === "settings") return settingsAfter(connection, after, limit);
   const [name, key] = keyed[table];
   const sql = `SELECT * FROM (${queries[name]}) WHERE ${key} > coalesce(?, x'') ORDER BY ${key} LIMIT ?`;
@@ -72,26 +81,24 @@ function rowsAfter(connection: Connection, table: Keyed, after: Uint8Array, limi
 }
 
 /** Runs are ordered by their start, so that a copy deletes old ones in about the same order as its primary. */
-function scanRuns(connection: Connection, { after, limit, heldSinceMs }: ScanQuery): ScannedRecords {
+function scanRuns(connection: Connection, query: ScanQuery): ScannedRecords {
+  const { after, limit, heldSinceMs } = query;
   // The cursor `after` is "START ENVOY NUMBER" of the last run sent. The default sorts before every run.
   const [startedMs, envoy = "", number] = (after || "-1 00 0").split(" ");
   const sql = `SELECT envoy, number, started_ms, held_ms, status, payload, checksum FROM run
     WHERE (started_ms, envoy, number) > (?, ?, ?) AND held_ms >= ? ORDER BY started_ms, envoy, number LIMIT ?`;
   const values = [Number(startedMs), Buffer.from(envoy, "hex"), Number(number), heldSinceMs, limit];
-  const found = connection.prepare(sql).all(...values) as { started_ms: number; envoy: Uint8Array; number: number }[];
-  const last = found[limit - 1];
-  const next = last === undefined ? null : `${last.started_ms} ${hex(last.envoy)} ${last.number}`;
-  return { writes: found.flatMap(heldRun).map((stored) => ({ type: "past-run", ...stored })), next };
+  const rows = connection.prepare(sql).iterate(...values) as Iterable<RunRow>;
+  const { found, last, ...cut } = takePage(rows, query, ({ payload }) => payload?.length ?? 0);
+  const next = last === undefined ? null : `${last.started_ms} ${last.envoy.toHex()} ${last.number}`;
+  const sound = found.map((row) => soundRun(row)?.stored).filter((stored) => stored !== undefined);
+  return { writes: [encodePastRuns(sound)], next, ...cut };
 }
 
-function hex(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString("hex");
-}
-
-export function scanPage({ writes = [], saved, next }: ScannedRecords, verifier: Verifier): LoadPage {
+export function scanPage({ writes = [], saved, ...end }: ScannedRecords, verifier: Verifier): LoadPage {
   try {
     const tables = Object.values(savedWrites(records.savedOf({ ...nothing, ...saved }, verifier)));
-    return { type: "scan", writes: [...writes, ...tables.flat().map(([, write]) => write)], next };
+    return { type: "scan", writes: [...writes, ...tables.flat().map(([, write]) => write)], ...end };
   } catch (caught) {
     if (caught instanceof DamagedRecord) return { type: "unreadable" };
     throw caught;

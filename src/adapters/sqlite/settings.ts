@@ -16,10 +16,10 @@ import { settingPrefixes } from "../../core/kernel/stored-settings.ts";
 const partRecords = 128;
 
 /** The result rows of the settings whose names follow `after`, in the order of their bytes. Empty: from the first. */
-export function settingsAfter(connection: Connection, after: Uint8Array, limit: number): readonly unknown[] {
+export function settingsAfter(connection: Connection, after: Uint8Array, limit: number): Iterable<unknown> {
   // No name lies between a name and the same one with a zero byte.
   const from = after.length === 0 ? after : Buffer.concat([after, Uint8Array.of(0)]);
-  return connection.prepare(queries.settingsFrom).all(from, limit);
+  return connection.prepare(queries.settingsFrom).iterate(from, limit);
 }
 
 /**
@@ -30,7 +30,7 @@ export function readSettings(connection: Connection): Pick<StoredRecords, "setti
   const settings: PlainSetting[] = [];
   const removalPages = new Map<number, RemovalPage>();
   for (let after: string | undefined = ""; after !== undefined;) {
-    const found = settingsAfter(connection, Buffer.from(after), partRecords);
+    const found: unknown[] = [...settingsAfter(connection, Buffer.from(after), partRecords)];
     const part: PlainSetting[] = found.filter((one) => unloadedPrefixOf(nameIn(one)) === undefined).map(readSetting);
     const pages = new Map<number, string>();
     for (const setting of part) {

@@ -2,9 +2,10 @@
  * Turns stored state back into the writes that would make it, each with a key, and cuts them into pages. A standby's
  * copy is made of these.
  */
+import { encodeRun } from "../../core/fleet-model/run-codec.ts";
 import { compareText, sorted } from "../../core/kernel/collections.ts";
 import type { CopiedTable, ScanQuery } from "../../core/protocol/copy.ts";
-import type { CopiedWrite, LoadPage, SavedState } from "../../core/protocol/durable.ts";
+import type { CopiedWrite, SavedState, ScanPage } from "../../core/protocol/durable.ts";
 
 export type KeyedWrites = readonly (readonly [key: string, write: CopiedWrite])[];
 
@@ -29,8 +30,26 @@ export function numberKey(number: number): string {
   return String(number).padStart(16, "0");
 }
 
-export function selectScan(all: KeyedWrites, { after, limit }: ScanQuery): LoadPage {
-  const following = all.filter(([key]) => key > after);
-  const found = sorted(following, ([a], [b]) => compareText(a, b)).slice(0, limit);
-  return { type: "scan", writes: found.map(([, write]) => write), next: found[limit - 1]?.[0] ?? null };
+export function selectScan(all: KeyedWrites, query: ScanQuery): ScanPage {
+  const following = all.filter(([key]) => key > query.after);
+  const inOrder = sorted(following, ([a], [b]) => compareText(a, b));
+  const { found, last, ...cut } = takePage(inOrder, query, ([, write]) =>
+    write.type === "setting" ? write.value.length : write.type === "past-run" ? encodeRun(write.run).length : 0,
+  );
+  return { type: "scan", writes: found.map(([, write]) => write), next: last?.[0] ?? null, ...cut };
+}
+
+/** Takes records until the page is full, and `last` is then the one that has filled it. */
+export function takePage<T>(
+  records: Iterable<T>,
+  { limit, bytesMax }: ScanQuery,
+  bytesOf: (record: T) => number,
+): { readonly found: readonly T[]; readonly last?: T; readonly limit?: number } {
+  const found: T[] = [];
+  let bytes = 0;
+  for (const last of records) {
+    if (found.push(last) === limit) return { found, last };
+    if (bytesMax !== undefined && (bytes += bytesOf(last)) > bytesMax) return { found, last, limit: found.length };
+  }
+  return { found };
 }

@@ -8,6 +8,7 @@ import type { Refusal } from "../kernel/refusal.ts";
 import { micros, type Micros } from "../kernel/time.ts";
 import {
   copiedTables,
+  scanRecordsMax,
   type CheckedTable,
   type CopiedTable,
   type LogQuery,
@@ -104,7 +105,9 @@ export interface SenderView {
   readonly isAwaited: boolean;
   /** A check skips runs before this time, because each side deletes them in its own order. */
   readonly retainedSinceMs: number;
+  /** The most records in any page, and the size at which it ends early, so that no step of either server takes long. */
   readonly pageRecords: number;
+  readonly pageBytes: number;
   readonly verifier: Verifier;
 }
 
@@ -141,9 +144,23 @@ export function cursorAfter({ table }: ScanCursor, next: string | null): ScanCur
   return following === undefined ? null : { table: following, after: "" };
 }
 
-/** Smaller page sizes for the tables in which one record can have megabytes. */
-const largeRecords: Partial<Record<CopiedTable, number>> = { policies: 1, settings: 8 };
+/**
+ * A page of this server's database. A policy can have megabytes, and so has a page to itself. A seed's pages of runs are
+ * the longest, because each commit of runs rewrites much of the standby's index of them.
+ */
+export function scanAt({ table, after }: ScanCursor, view: SenderView, purpose: "seed" | "check"): ScanQuery {
+  const isSeed = purpose === "seed";
+  const records = isSeed && table === "runs" ? view.pageRecords : Math.min(view.pageRecords, scanRecordsMax);
+  const size = { limit: table === "policies" ? 1 : records, bytesMax: view.pageBytes };
+  return { type: "scan", table, after, heldSinceMs: isSeed ? 0 : view.retainedSinceMs, ...size };
+}
 
-export function scanAt({ table, after }: ScanCursor, { pageRecords }: SenderView, heldSinceMs = 0): ScanQuery {
-  return { type: "scan", table, after, heldSinceMs, limit: largeRecords[table] ?? pageRecords };
+/** A standby bounds its pages only by the number of records, so they are fewer. A setting can have megabytes too. */
+const readRecords: Partial<Record<CopiedTable, number>> = { policies: 1, settings: 8 };
+const readRecordsMax = 128;
+
+/** A page of the standby's copy. */
+export function readAt({ table, after }: ScanCursor, { pageRecords }: SenderView): ScanQuery {
+  const limit = readRecords[table] ?? Math.min(pageRecords, readRecordsMax);
+  return { type: "scan", table, after, heldSinceMs: 0, limit };
 }

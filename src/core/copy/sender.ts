@@ -20,7 +20,7 @@ import { sha256Hex } from "../kernel/digest.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import { after, micros, ofMs, type Micros } from "../kernel/time.ts";
 import type { LogEntry, LogQuery, Position, ScanQuery } from "../protocol/copy.ts";
-import type { LoadPage, LoadQuery } from "../protocol/durable.ts";
+import type { LoadPage, LoadQuery, ScanPage } from "../protocol/durable.ts";
 import type { CopyHead, CopyMessage } from "../wire/copy-messages.ts";
 import { decodeWrites, encodeWrites } from "../wire/writes.ts";
 import { leadsTo, parseHistory, positionWrite } from "./history.ts";
@@ -28,6 +28,7 @@ import { copyDiverged, copyNewer, copyPaused, outOfStep, seedOverrun } from "./r
 import {
   cursorAfter,
   firstCursor,
+  readAt,
   scanAt,
   type Sender,
   type SenderAction,
@@ -43,7 +44,6 @@ const batchFor = ofMs(50);
 const restFactor = 15;
 const restMax = ofMs(250);
 
-type ScanPage = Extract<LoadPage, { type: "scan" }>;
 type Page = Extract<CopyMessage, { type: "page" }>;
 
 /** What the sender does next depends on the replies to these. */
@@ -65,7 +65,7 @@ export function nextAction(sender: Sender, view: SenderView, line: SenderLine): 
     case "comparing":
       return loadLog(phase.copy.position.number, phase.copy.position);
     case "scanning":
-      return { type: "load", query: scanAt(phase.cursor, view) };
+      return { type: "load", query: scanAt(phase.cursor, view, "seed") };
     case "replaying":
       // SB-9: the pages were read at different moments, so the seed is consistent only once the replay reaches `end`.
       if (phase.at.number < phase.end.number) return loadLog(phase.at.number + 1, phase.end);
@@ -78,7 +78,7 @@ export function nextAction(sender: Sender, view: SenderView, line: SenderLine): 
     case "restoring":
       // Only the standby knows where a page ends, so it keeps the cursor. Policies are too large to ask for many at once.
       if (phase.cursor.after !== "" && phase.cursor.table !== "policies") return ask({ type: "read-on" });
-      return ask({ type: "read", at: phase.at, query: scanAt(phase.cursor, view) });
+      return ask({ type: "read", at: phase.at, query: readAt(phase.cursor, view) });
     default:
       return assertNever(phase);
   }
@@ -97,7 +97,7 @@ function follow(
 ): SenderAction | Micros | null {
   const { check } = sender;
   if (check?.page === null && check.cursor !== null && check.pagesLeft > 0)
-    return { type: "load", query: scanAt(check.cursor, view, view.retainedSinceMs) };
+    return { type: "load", query: scanAt(check.cursor, view, "check") };
   const page = check?.page ?? null;
   const goal = page?.at ?? view.head ?? sent;
   // Commits that do not fill a page wait for the last reply, so that the standby syncs them together.
@@ -264,7 +264,8 @@ function onEntries(sender: Sender, { from, to }: LogQuery, entries: readonly Log
 }
 
 /** Handles a page of a table: sends it as part of a seed, or keeps it for the comparison of `peer check`. */
-function onScanned(sender: Sender, query: ScanQuery, { writes, next }: ScanPage, head: Position): void {
+function onScanned(sender: Sender, query: ScanQuery, page: ScanPage, head: Position): void {
+  const { writes, next, limit = query.limit } = page;
   const { phase, check } = sender;
   const bytes = encodeWrites(writes);
   if (phase.type === "scanning") {
@@ -273,9 +274,14 @@ function onScanned(sender: Sender, query: ScanQuery, { writes, next }: ScanPage,
     const base = phase.base ?? head;
     const cursor = cursorAfter(query, next);
     sender.phase = cursor === null ? { type: "replaying", at: base, end: head } : { type: "scanning", cursor, base };
-    if (writes.length > 0) sender.queue.push(ask({ type: "seed", bytes }));
+    if (bytes.length > 0) sender.queue.push(ask({ type: "seed", bytes }));
   } else if (check !== null) {
-    check.page = { at: head, query, digest: sha256Hex(bytes), records: writes.length };
+    if (limit < query.limit) cover("a page of a check ended at its size");
+    const records = writes.reduce((sum, write) => sum + (write.type === "encoded" ? write.count : 1), 0);
+    // The standby's page has to end at the same record.
+    const { table, after, heldSinceMs } = query;
+    const same = { type: "scan", table, after, heldSinceMs, limit } as const;
+    check.page = { at: head, query: same, digest: sha256Hex(bytes), records };
     check.cursor = cursorAfter(query, next);
     check.pagesLeft = check.cursor === null ? 0 : check.pagesLeft - 1;
   }

@@ -34,7 +34,8 @@ export interface ReplicationParts extends CopyContext {
 
 const stallsAfter = ofMs(5_000);
 const statusEvery = ofMs(1_000);
-const pageRecords = 128;
+const pageRecords = 2_048;
+const pageKibibytes = 512;
 
 export class Replication {
   readonly store: CopyingStore;
@@ -376,6 +377,7 @@ export class Replication {
       isAwaited: this.#start !== null || (this.#isSynchronous() && this.store.waitingCount() > 0),
       retainedSinceMs: Math.max(0, Math.ceil(ports.clock.wallMs() - toMs(this.#plan.retentionUs))),
       pageRecords: limitOf(this.#plan, "copy-page", copies.pageRecords ?? pageRecords),
+      pageBytes: 1_024 * limitOf(this.#plan, "copy-page", pageKibibytes),
     };
   }
 }

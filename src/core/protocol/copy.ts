@@ -80,9 +80,12 @@ export interface ScanQuery extends ScanCursor {
   /** If set, the query reads the copy of this bolt's database. */
   readonly copyOf?: BoltId;
   readonly limit: number;
+  /** A page of settings or runs ends with the record that takes it beyond about this size. It is not on the wire. */
+  readonly bytesMax?: number;
   readonly heldSinceMs: number;
 }
 
+/** The highest limit that a standby accepts. */
 export const scanRecordsMax = 512;
 
 /** The status of replication at the primary. */

@@ -195,8 +195,7 @@ export type LoadPage =
   /** The setting with the enrollment tokens of a primary, as its copy has it. */
   | { readonly type: "copied-tokens"; readonly value: string }
   | { readonly type: "log"; readonly entries: readonly LogEntry[] }
-  /** `next`: the `after` of the following page; null at the end of the table. */
-  | { readonly type: "scan"; readonly writes: readonly CopiedWrite[]; readonly next: string | null }
+  | ScanPage
   /**
    * A closed or damaged store gives this instead of a `log` or `scan` page, because an empty page would be believed.
    */
@@ -215,6 +214,23 @@ export type LoadPage =
       readonly hostnames?: ReadonlyMap<EnvoyId, Hostname>;
       readonly lastNames?: ReadonlyMap<EnvoyId, LastName>;
     };
+
+export interface ScanPage {
+  readonly type: "scan";
+  /** Runs may come encoded, because they are many and are only passed on. */
+  readonly writes: readonly (CopiedWrite | EncodedWrites)[];
+  /** The `after` of the following page; null at the end of the table. */
+  readonly next: string | null;
+  /** Set if `bytesMax` has ended the page: the limit that gives the same page without it. */
+  readonly limit?: number;
+}
+
+/** So many writes, as `encodeWrites` gives them. */
+export interface EncodedWrites {
+  readonly type: "encoded";
+  readonly count: number;
+  readonly bytes: Uint8Array;
+}
 
 /** Runs of one envoy that are kept. */
 export const runsOfEnvoyMax = 100;

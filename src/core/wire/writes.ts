@@ -9,7 +9,7 @@ import { decodeWhole, readOrThrow, Writer, type Malformed, type Reader } from ".
 import { fromHex, toHex } from "../kernel/hex.ts";
 import { parseEnvoyId, boltIdOf, envoyIdOf, idBytes } from "../kernel/id.ts";
 import { settingNames } from "../kernel/stored-settings.ts";
-import type { CopiedWrite, StoredRun } from "../protocol/durable.ts";
+import type { CopiedWrite, EncodedWrites, StoredRun } from "../protocol/durable.ts";
 import { decodeEnvoy, encodeEnvoy, readOptional, writeOptional } from "./envoy-record.ts";
 import { checkProfile, checkRow } from "./rows.ts";
 import type { Verifier } from "./signatures.ts";
@@ -34,14 +34,25 @@ const kinds = [
 /** The write `forget` travels as a setting of this name. Stored replication logs have it in that form. */
 const forgetSetting = settingNames.forget;
 
-export function encodeWrites(writes: readonly CopiedWrite[]): Uint8Array {
+export function encodeWrites(writes: readonly (CopiedWrite | EncodedWrites)[]): Uint8Array {
   const writer = new Writer();
   for (const given of writes) {
     const write =
       given.type === "forget" ? ({ type: "setting", name: forgetSetting, value: given.envoy } as const) : given;
-    put(writer.byte(kinds.indexOf(write.type)), write);
+    if (write.type === "encoded") writer.fixed(write.bytes);
+    else put(writer.byte(kinds.indexOf(write.type)), write);
   }
   return writer.finish();
+}
+
+/** The writes `past-run` for runs that a store holds as bytes. */
+export function encodePastRuns(
+  runs: readonly { readonly envoy: Uint8Array; readonly payload: Uint8Array; readonly heldMs: number }[],
+): EncodedWrites {
+  const writer = new Writer();
+  const code = kinds.indexOf("past-run");
+  for (const { envoy, payload, heldMs } of runs) writer.byte(code).fixed(envoy).blob(payload).varint(heldMs);
+  return { type: "encoded", count: runs.length, bytes: writer.finish() };
 }
 
 /** Never throws. Rows and profiles are verified, since a primary that restores gets them from another machine. */
@@ -146,5 +157,5 @@ function settingOrForget(name: string, value: string): CopiedWrite {
 
 function takeRun(from: Reader): StoredRun {
   const envoy = envoyIdOf(from.fixed(32));
-  return { envoy, run: readOrThrow(decodeRun(from.blob(from.left()))), heldMs: from.varint() };
+  return { envoy, run: readOrThrow(decodeRun(from.blobView(from.left()))), heldMs: from.varint() };
 }

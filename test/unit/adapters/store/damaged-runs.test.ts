@@ -19,6 +19,7 @@ test("a page gets past many damaged runs with few queries, and misses no sound o
   let queries = 0;
   const prepare = (sql: string) => ({
     run: vi.fn<() => void>(),
+    iterate: () => [],
     all: (...values: never[]) => (queries++, connection.prepare(sql).all(...values)),
   });
   const any = { envoy: null, number: null, status: null, sinceMs: null, beforeMs: null, after: null };

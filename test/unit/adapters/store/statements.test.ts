@@ -19,7 +19,7 @@ test("no statement numbers or names the places of its values", () => {
 /** The one statement that is put together: with every clause that it can have. */
 function queryOfRuns(): string {
   const asked: string[] = [];
-  const statement = { run: () => undefined, all: () => [] };
+  const statement = { run: () => undefined, all: () => [], iterate: () => [] };
   const connection: Connection = {
     exec: () => undefined,
     close: () => undefined,

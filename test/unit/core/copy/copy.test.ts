@@ -201,6 +201,20 @@ test("a check under writes names the table that differs, and no other", () => {
   expect(ends.kill(ends.standby).ask({ type: "peer-check", from: null })).toMatchObject({ code: "COPY_NOT_READY" });
 });
 
+test("a check ends the standby's page where its own has ended for its size, and misses no record between", () => {
+  const ends = new CopyEnds();
+  const differing = (): string[] => {
+    const answer = ends.ask({ type: "peer-check", from: null });
+    expect(answer).toMatchObject({ type: "peer-checked", next: null });
+    const tables = answer !== undefined && "tables" in answer ? answer.tables : [];
+    return tables.filter(({ isEqual }) => !isEqual).map(({ table }) => table);
+  };
+  ends.commit(...["a", "c", "e"].map((name) => set(name, 600_000)));
+  expect(differing()).toEqual([]);
+  ends.copy?.apply([set("b")]);
+  expect(differing()).toEqual(["settings"]);
+});
+
 test("SB-28 stray parts, other bytes and forged rows are refused", () => {
   const [first, second] = partsOf(new Uint8Array(70_000));
   expect(joinPart([], required(second, "one part"))).toBeInstanceOf(Malformed);

@@ -166,7 +166,7 @@ test("SB-6 small commits do not take the bulk connection, and share a sync of a 
 });
 
 test("a check finds a difference, and moves only digests", () => {
-  const ends = farEnds(settings(80, 10_000));
+  const ends = farEnds(settings(40, 20_000));
   ends.copy?.apply([writes.presenceWrite("stray", 1)]);
   ends.cut().heal().pass(1_000);
   let answer: CopyAnswer | undefined;
