@@ -36,8 +36,8 @@ export function loadJournal(connection: Connection, query: StoredJournalQuery): 
     AND (${hasOne}) ORDER BY seq ${isForward ? "ASC" : "DESC"} LIMIT ?`;
   const range = isForward ? [after ?? 0, end] : [0, after ?? end];
   const most = Math.min(limit, journalLimits.page) + 1;
-  const found = connection.prepare(sql).all(...range, sinceMs ?? 0, beforeMs ?? end, ...containing, ...anyOf, most);
-  return journalPage((found as Found[]).map(recordOf), query);
+  const found = connection.prepare(sql).iterate(...range, sinceMs ?? 0, beforeMs ?? end, ...containing, ...anyOf, most);
+  return journalPage(Iterator.from(found as Iterable<Found>).map(recordOf), query);
 }
 
 /** Reads entries of another bolt's journal, which lie among the settings. */

@@ -1,20 +1,21 @@
 /** Cuts journal records into pages, the same way for every store, and selects them from records in memory. */
-import { encodeUtf8 } from "../../core/kernel/utf8.ts";
+import { utf8Length } from "../../core/kernel/utf8.ts";
 import { journalLimits, type JournalPage, type JournalQuery, type JournalRecord } from "../../core/protocol/journal.ts";
 
 /** Bytes of a record in a message besides its text. */
 const overheadBytes = 64;
 
 /** The first of the records that fit a query, as many as its limit and a message allow. */
-export function journalPage(fitting: readonly JournalRecord[], { limit }: JournalQuery): JournalPage {
+export function journalPage(fitting: Iterable<JournalRecord>, { limit }: JournalQuery): JournalPage {
   const records: JournalRecord[] = [];
   let bytes = 0;
-  for (const record of fitting.slice(0, Math.min(limit, journalLimits.page))) {
-    bytes += encodeUtf8(record.text).length + overheadBytes;
-    if (bytes > journalLimits.pageBytes) break;
+  for (const record of fitting) {
+    bytes += utf8Length(record.text) + overheadBytes;
+    if (records.length >= Math.min(limit, journalLimits.page) || bytes > journalLimits.pageBytes)
+      return { type: "journal", records, more: true };
     records.push(record);
   }
-  return { type: "journal", records, more: records.length < fitting.length };
+  return { type: "journal", records, more: false };
 }
 
 export function selectJournal(all: Iterable<JournalRecord>, query: JournalQuery): JournalPage {

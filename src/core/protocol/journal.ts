@@ -14,6 +14,8 @@ export const journalLimits = {
   /** Entries and bytes of a page. */
   page: 200,
   pageBytes: 57_344,
+  /** Entries of an answer, which merges a page of each journal. */
+  answer: 1_000,
   /** Characters of an entry's text. Even at three bytes a character, an entry fits into a page. */
   text: 16_384,
   /** Journals that one bolt is a witness of. */

@@ -5,14 +5,14 @@
 import { parseEnvoyId } from "../../../core/kernel/id.ts";
 import type { AdminAnswer } from "../../../core/protocol/admin.ts";
 import type { SoughtEnvoy } from "../../../core/protocol/journal-search.ts";
-import type { EntryReport, JournalListRequest } from "../../../core/protocol/journal.ts";
+import { journalLimits, type EntryReport, type JournalListRequest } from "../../../core/protocol/journal.ts";
 import type { AskBolt } from "../server-parts.ts";
 import type { CoreAnswer } from "../verb.ts";
 import { isOnlyLogged, whyNoResult, whyNoVerb } from "./journal-words.ts";
 
 /** The most pages that one answer is filled from; fewer if each waits for a bolt that does not answer. */
 const roundsMax = { complete: 50, partial: 3 } as const;
-/** Each key takes a question to all bolts, so only so many are looked up for one answer, and for so long. */
+/** Each key takes a question to all bolts, so only so many are looked up for a page of entries, and for so long. */
 const lookups = { keys: 200, atOnce: 4, forMs: 2_000, keptMs: 60_000, remembered: 10_000 } as const;
 const envoyInputs = ["envoy", "key", "names", "on"];
 
@@ -29,7 +29,9 @@ export class JournalPages {
     if (first.type !== "journal-entries") return first;
     let page = first;
     const entries = [...first.entries];
-    for (let round = 1; round < roundsMax.complete && entries.length < request.limit; round++) {
+    // A higher limit only keeps what the bolts have sent anyway, so that long entries cannot make an answer huge.
+    const wanted = Math.min(request.limit, journalLimits.page);
+    for (let round = 1; round < roundsMax.complete && entries.length < wanted; round++) {
       // The answer has to name the bolts that failed it, and each further page would wait for them again.
       if (page.next === null || (!page.complete && (entries.length > 0 || round >= roundsMax.partial))) break;
       const more = await this.#ask(user, { ...request, cursor: page.next, limit: request.limit - entries.length });
@@ -45,9 +47,10 @@ export class JournalPages {
   async #withHostnames(entries: readonly EntryReport[]): Promise<EntryReport[]> {
     if (this.#hostnames.size > lookups.remembered) this.#hostnames.clear();
     const begunMs = performance.now();
-    const keys = [...new Set(entries.flatMap(envoyKeysIn))].slice(0, lookups.keys);
+    const pages = Math.ceil(entries.length / journalLimits.page);
+    const keys = [...new Set(entries.flatMap(envoyKeysIn))].slice(0, pages * lookups.keys);
     const due = keys.filter((key) => (this.#hostnames.get(key)?.untilMs ?? 0) <= begunMs);
-    while (due.length > 0 && performance.now() < begunMs + lookups.forMs)
+    while (due.length > 0 && performance.now() < begunMs + pages * lookups.forMs)
       await Promise.all(due.splice(0, lookups.atOnce).map((key) => this.#lookUp(key)));
     return entries.map((entry) => {
       const names = envoyKeysIn(entry).flatMap((key) => {

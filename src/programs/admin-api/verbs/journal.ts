@@ -108,7 +108,13 @@ const eventsInput = z.strictObject({
   beforeMs: maybe(moment).describe("Before this moment."),
   order: z.enum(["newest", "oldest"]).default("newest").describe("Which entries come first."),
   cursor: cursor.describe("`next` of an answer; with order oldest also `follow`."),
-  limit: z.coerce.number().int().min(1).max(journalLimits.page).default(100),
+  limit: z.coerce
+    .number()
+    .int()
+    .min(1)
+    .max(journalLimits.answer)
+    .default(100)
+    .describe("Beyond 200, a page may be short although more follow."),
 });
 
 const auditInput = eventsInput.extend({

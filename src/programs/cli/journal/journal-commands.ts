@@ -5,6 +5,7 @@ import { jsonLine } from "../../../adapters/terminal/output-formats.ts";
 import { refusalText } from "../../../adapters/terminal/refusal-text.ts";
 import { copyNotes } from "../../../adapters/wording/journal-text.ts";
 import { wallText } from "../../../core/kernel/time.ts";
+import { journalLimits } from "../../../core/protocol/journal.ts";
 import { eventWords, orderWords, whyNoResult, whyNoVerb } from "../../admin-api/questions/journal-words.ts";
 import type { EntryJson } from "../../admin-api/verbs/journal.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
@@ -292,14 +293,21 @@ async function exportEntries(
     return;
   }
   const read = readerOf(session, "audit-log", filter);
-  let page = await read({ order: "oldest", limit: pageMax });
+  // Each answer costs a page of every journal, so a long one wastes less.
+  let limit: number = journalLimits.answer;
+  let page = await read({ order: "oldest", limit }).catch((caught: unknown) => {
+    // A server of 0.6.0 refuses that limit.
+    if (refusalIn(caught).code !== "REQUEST_INVALID") throw caught;
+    limit = pageMax;
+    return read({ order: "oldest", limit });
+  });
   if (page.entries.length === 0) requireKnownWords(filter);
   for (const note of page.notes ?? []) session.note(note);
   if (format === "csv" && session.options.headers) session.host.out(csvHeader);
   for (;;) {
     session.host.out(page.entries.map(format === "csv" ? csvLine : jsonLine).join(""));
     if (page.next === null) break;
-    page = await read({ order: "oldest", cursor: page.next, limit: pageMax });
+    page = await read({ order: "oldest", cursor: page.next, limit });
   }
   for (const note of copyNotes(page)) session.note(note);
   // The cursor resumes a bolt that missed a page, so only the last page decides whether the export is complete.

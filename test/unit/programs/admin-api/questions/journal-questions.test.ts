@@ -4,6 +4,7 @@ import type { Actor } from "../../../../../src/core/protocol/access.ts";
 import { renameText } from "../../../../../src/core/protocol/journal-search.ts";
 import type { OrderInput } from "../../../../../src/core/protocol/journal.ts";
 import { JournalPages } from "../../../../../src/programs/admin-api/questions/journal-pages.ts";
+import type { EntriesJson } from "../../../../../src/programs/admin-api/verbs/journal.ts";
 import { checkIn, hostOf } from "../../../../support/harness-agents.ts";
 import { HarnessApi } from "../../../../support/harness-api.ts";
 import { Harness } from "../../../../support/harness.ts";
@@ -67,6 +68,29 @@ test("a page of a search is filled from behind many entries that only seem to fi
   write("pin", [["hostname", hostOf("db1")]]);
   for (let count = 0; count < 300; count++) write("envoys-push", [["pattern", "web*"]]);
   expect(await found({ envoy: "db1", order: "newest", limit: 1 })).toEqual(["old pin name"]);
+});
+
+test("a high limit takes what all bolts have sent, and its pages give each entry once", async () => {
+  const { harness, east, west, api } = spanner();
+  const draft = { kind: "order", verb: "pin", actor, input: [], result: "done" } as const;
+  for (let count = 0; count < 300; count++) {
+    for (const bolt of [east, west]) bolt.execute({ type: "journal-record", draft });
+    harness.run(10);
+  }
+  const pages: string[][] = [];
+  let cursor: string | null = null;
+  do {
+    const page: Omit<EntriesJson, "answer"> = await api.ask("audit-log", {
+      verb: "pin",
+      order: "oldest",
+      limit: 1_000,
+      cursor,
+    });
+    pages.push(page.entries.map(({ id }) => id));
+    cursor = page.next;
+  } while (cursor !== null);
+  expect(pages[0]?.length).toBeGreaterThan(200);
+  expect([pages.flat().length, new Set(pages.flat()).size]).toEqual([600, 600]);
 });
 
 test("a search does not wait for a silent bolt again and again", async () => {
