@@ -19,8 +19,9 @@ export const removalLimits = {
   replyBytes: 61_440,
   /** Undone removals that an answer names. */
   listed: 1_000,
-  /** Machines that one request removes. */
+  /** Machines that one request removes, and how many at once. Two such requests together do not fill a stream with calls. */
   envoys: 100,
+  envoysAtOnce: 25,
 } as const;
 
 export interface BucketDigest {

@@ -21,7 +21,6 @@ export interface GatherLimits {
 export type GatherKind =
   | "views"
   | "records"
-  | "removals"
   | "push"
   | "envoys"
   | "runs"
@@ -36,8 +35,6 @@ export type GatherKind =
 export const gatherLimits: Readonly<Record<GatherKind, GatherLimits>> = {
   views: { questions: 64, replies: 8_192, timeoutMs: 3_000, asksTwice: true },
   records: { questions: 64, replies: 4_096, timeoutMs: 5_000, linkedOnly: true },
-  // A bulk removal has a page of these open.
-  removals: { questions: 256, replies: 16_384, timeoutMs: 5_000, linkedOnly: true },
   // The timeout is longer than a page of pushes takes.
   push: { questions: 64, replies: 4_096, timeoutMs: 20_000 },
   envoys: { questions: 256, replies: 8_192, timeoutMs: 3_000 },

@@ -276,7 +276,9 @@ export const enrollmentVerbs = {
         const order = dryRun ? undefined : { verb: "envoy-remove", actor, input: orderInput({ envoy }) };
         return { envoy, got: await ask(actor.name, { type: "take-out", kind: "remove", envoy, dryRun }, order) };
       };
-      const all = await Promise.all([...new Set(envoys)].map(remove));
+      const all = [];
+      for (const left = [...new Set(envoys)]; left.length > 0;)
+        all.push(...(await Promise.all(left.splice(0, removalLimits.envoysAtOnce).map(remove))));
       const lacking = all.flatMap(({ got }) => (got.type === "taken-out" ? (got.unconfirmed ?? []) : []));
       return {
         answer: "envoys-removed" as const,

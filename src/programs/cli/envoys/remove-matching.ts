@@ -21,7 +21,7 @@ import {
   type MutationOptions,
 } from "../actions.ts";
 import { askAllEnvoys, conditionOptions, filterOf, isFiltered, type FilterOptions } from "./envoy-filter.ts";
-import { badUsage, type Session } from "../session.ts";
+import { badUsage, refusalIn, type Session } from "../session.ts";
 import { momentOf } from "../option-values.ts";
 
 export interface RemovalOptions extends FilterOptions, MutationOptions {
@@ -142,7 +142,8 @@ async function removeAll(
     }
     const page = envoys.slice(removals.length, removals.length + removalLimits.envoys);
     try {
-      const { refused } = await session.ask("envoys-remove", { envoys: page.map(({ envoy }) => envoy), dryRun });
+      const keys = page.map(({ envoy }) => envoy);
+      const refused = await removePage(session, keys, dryRun);
       const refusals = new Map(refused.map(({ envoy, refusal: { code, message } }) => [envoy, { code, message }]));
       removals.push(...page.map((one) => ({ ...one, refusal: refusals.get(one.envoy) ?? null })));
     } catch (caught) {
@@ -151,6 +152,26 @@ async function removeAll(
     }
   }
   return { removals, lost: null };
+}
+
+/** Returns those that were refused. A server of 0.6.0 has no route for a page, and gets one request for each. */
+async function removePage(
+  session: Session,
+  envoys: string[],
+  dryRun: boolean,
+): Promise<readonly { readonly envoy: string; readonly refusal: Pick<Refusal, "code" | "message"> }[]> {
+  try {
+    return (await session.ask("envoys-remove", { envoys, dryRun })).refused;
+  } catch (caught) {
+    if (refusalIn(caught).code !== "NOT_FOUND") throw caught;
+  }
+  const refused: { envoy: string; refusal: Refusal }[] = [];
+  for (const envoy of envoys)
+    await session.ask("envoy-remove", { envoy, dryRun }).catch((caught: unknown) => {
+      if (!(caught instanceof Refused)) throw caught;
+      refused.push({ envoy, refusal: caught.refusal });
+    });
+  return refused;
 }
 
 function questionOf(envoys: readonly Removal[]): string {

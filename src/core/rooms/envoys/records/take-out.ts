@@ -28,7 +28,7 @@ import { isEphemeral } from "../../../pattern/ephemeral.ts";
 const timeout = ofMs(5_000);
 
 export function takeOut(room: EnvoysRoom, call: CallId, request: TakeOutRequest, ctx: EnvoysContext): void {
-  ctx.gather(call, { ...locateQuestion(room.ledger, request.envoy), kind: "removals" }, { type: "take-out", request });
+  ctx.gather(call, locateQuestion(room.ledger, request.envoy), { type: "take-out", request });
 }
 
 /** Continues once all bolts have replied, or were not reached. */

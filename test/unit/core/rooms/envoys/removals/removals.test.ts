@@ -63,7 +63,7 @@ test("PL-102 the answer names who has not heard, and a third bolt passes the rem
 test("PL-102 removals that are given together share the pages that confirm them, and each answer names who lacks it", () => {
   const { harness, east, west } = runningBolts(["east", "west", "north"]);
   harness.link(east, west);
-  const names = Array.from({ length: 100 }, (_, at) => `web${at}`);
+  const names = Array.from({ length: 25 }, (_, at) => `web${at}`);
   for (const name of names) checkIn(east, name);
   const asked = names.map((name) =>
     east.ask({ type: "take-out", envoy: envoyOf(name), kind: "remove", dryRun: false }),
