@@ -20,4 +20,5 @@ export const catchingScenarios = [
   ["pin-skips-successor", "found/membership/pins-of-a-bolt-removed-after-its-leave", "I7"],
   ["restored-halts-nothing", "rollouts/restored-bolt-halts", "R1"],
   ["not-of-a-fact-is-true", "policy/conditions-on-facts", "P3"],
+  ["restored-server-founds", "restores/founding-is-refused", "P2"],
 ] as const;
