@@ -90,6 +90,7 @@ async function answerAlone(name: VerbName, input: object, answerer: Answerer, ca
   const asked = { name, answerer, caller, order };
   const refusal = forbidden ?? pastedSecretRefusal(name, input, answerer.tokens);
   if (refusal !== null) return recorded(asked, refusedJson(refusal));
+  if (verbs[name].journal === "each") return carryOut({ ...asked, order: undefined }, input);
   return order !== undefined && verbs[name].journal === "first" ? recordFirst(asked, input) : carryOut(asked, input);
 }
 

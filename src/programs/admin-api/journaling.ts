@@ -47,9 +47,8 @@ function withoutSecrets(text: string): string {
 
 /** Orders get an entry. Questions and dry runs get none, except a dry run that runs checks on a machine (`on`). */
 export function isJournaled(name: VerbName, input: { readonly dryRun?: unknown; readonly on?: unknown }): boolean {
-  const { journal, method } = verbs[name];
-  if (journal === "always" || journal === "each") return journal === "always";
-  return method !== "GET" && (input.dryRun !== true || input.on !== undefined);
+  if (verbs[name].journal === "always") return true;
+  return verbs[name].method !== "GET" && (input.dryRun !== true || input.on !== undefined);
 }
 
 /** Writes an order that did not reach the bolt; resolves when it is on disk. `outcome`: its refusal, or a detail. */

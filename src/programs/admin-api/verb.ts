@@ -41,7 +41,7 @@ interface Declaration<Input, Output, Field = string> {
   /**
    * By default an order gets a journal entry, and a GET does not. `always`: a GET gets one too. `first`: the effect
    * is outside the database and cannot share a commit with its entry, so it waits for the entry of its dry run (JO-12).
-   * `each`: it only gives other orders, which have their own entries.
+   * `each`: it only gives other orders, which have their own entries, and gets one only if it is refused as a whole.
    */
   readonly journal?: "always" | "first" | "each";
   /** The largest body, where that is more than usual. */

@@ -21,7 +21,7 @@ import {
   type MutationOptions,
 } from "../actions.ts";
 import { askAllEnvoys, conditionOptions, filterOf, isFiltered, type FilterOptions } from "./envoy-filter.ts";
-import { badUsage, refusalIn, type Session } from "../session.ts";
+import { badUsage, type Session } from "../session.ts";
 import { momentOf } from "../option-values.ts";
 
 export interface RemovalOptions extends FilterOptions, MutationOptions {
@@ -56,6 +56,8 @@ const skippedTexts: Readonly<Record<Skipped["why"], string>> = {
 };
 
 const progressEveryMs = 2_000;
+/** Each group of a page may wait for a bolt whose disk hangs. */
+const pageTimeoutMs = 120_000;
 const namedMax = 3;
 
 export function removalOptions(command: Command): Command {
@@ -85,6 +87,7 @@ export async function removeMatching(session: Session, options: RemovalOptions):
   }
   // Without a terminal and without --yes, this refuses before any request is sent.
   if (!session.host.canConfirm) await session.confirm("", dryRun);
+  if (!session.hasTimeout) session.timeoutMs = pageTimeoutMs;
   const { envoys, skipped, missing } = await matching(session, options, seenBefore);
   if (envoys.length > 0) await session.confirm(questionOf(envoys), dryRun);
   const { removals, lost } = await removeAll(session, envoys, dryRun);
@@ -134,44 +137,47 @@ async function removeAll(
   dryRun: boolean,
 ): Promise<{ readonly removals: readonly Removal[]; readonly lost: Refused | ClientRefused | null }> {
   const removals: Removal[] = [];
+  let remove = removePage;
   let toldMs = session.host.nowMs();
   while (removals.length < envoys.length) {
     if (session.isTable && session.host.nowMs() - toldMs >= progressEveryMs) {
       session.note(`${dryRun ? "Checked" : "Done"} so far: ${removals.length} of ${envoys.length}.`);
       toldMs = session.host.nowMs();
     }
-    const page = envoys.slice(removals.length, removals.length + removalLimits.envoys);
     try {
-      const keys = page.map(({ envoy }) => envoy);
-      const refused = await removePage(session, keys, dryRun);
-      const refusals = new Map(refused.map(({ envoy, refusal: { code, message } }) => [envoy, { code, message }]));
-      removals.push(...page.map((one) => ({ ...one, refusal: refusals.get(one.envoy) ?? null })));
+      removals.push(...(await remove(session, envoys.slice(removals.length), dryRun)));
     } catch (caught) {
-      if (caught instanceof Refused || caught instanceof ClientRefused) return { removals, lost: caught };
-      throw caught;
+      if (!(caught instanceof Refused || caught instanceof ClientRefused)) throw caught;
+      if (caught.refusal.code !== "NOT_FOUND" || remove === removeSingly) return { removals, lost: caught };
+      remove = removeSingly;
     }
   }
   return { removals, lost: null };
 }
 
-/** Returns those that were refused. A server of 0.6.0 has no route for a page, and gets one request for each. */
-async function removePage(
-  session: Session,
-  envoys: string[],
-  dryRun: boolean,
-): Promise<readonly { readonly envoy: string; readonly refusal: Pick<Refusal, "code" | "message"> }[]> {
-  try {
-    return (await session.ask("envoys-remove", { envoys, dryRun })).refused;
-  } catch (caught) {
-    if (refusalIn(caught).code !== "NOT_FOUND") throw caught;
-  }
-  const refused: { envoy: string; refusal: Refusal }[] = [];
-  for (const envoy of envoys)
-    await session.ask("envoy-remove", { envoy, dryRun }).catch((caught: unknown) => {
-      if (!(caught instanceof Refused)) throw caught;
-      refused.push({ envoy, refusal: caught.refusal });
-    });
-  return refused;
+/** Removes the first of these envoys, and returns those with their results. */
+async function removePage(session: Session, left: readonly Removal[], dryRun: boolean): Promise<Removal[]> {
+  const page = left.slice(0, removalLimits.envoys);
+  const { refused } = await session.ask("envoys-remove", { envoys: page.map(({ envoy }) => envoy), dryRun });
+  return page.map((one) => withRefusal(one, refused.find(({ envoy }) => envoy === one.envoy)?.refusal));
+}
+
+/** The same at a server of 0.6.0, which has no route for a page. */
+function removeSingly(session: Session, left: readonly Removal[], dryRun: boolean): Promise<Removal[]> {
+  const remove = async (one: Removal): Promise<Removal> => {
+    try {
+      await session.ask("envoy-remove", { envoy: one.envoy, dryRun });
+      return one;
+    } catch (caught) {
+      if (caught instanceof Refused) return withRefusal(one, caught.refusal);
+      throw caught;
+    }
+  };
+  return Promise.all(left.slice(0, removalLimits.envoysAtOnce).map(remove));
+}
+
+function withRefusal(one: Removal, refusal: Removal["refusal"] | undefined): Removal {
+  return { ...one, refusal: refusal ? { code: refusal.code, message: refusal.message } : null };
 }
 
 function questionOf(envoys: readonly Removal[]): string {

@@ -60,7 +60,7 @@ function addTo(command: Command, words: string, host: CliHost): void {
       const next = `${words} --help`;
       throw new Refused({ code: "BAD_USAGE", message: "No envoy is named and no pattern is given.", next });
     }
-    if (!session.hasTimeout) session.timeoutMs = timeoutMsMax;
+    if (pattern !== undefined) waitForAll(session, dryRun);
     const envoys: string[] = [];
     // Short names are expanded, except when there are more than the server takes: it refuses the request then anyway.
     for (const name of names) envoys.push(names.length > pushLimits.names ? name : await nameForOrder(session, name));
@@ -68,6 +68,11 @@ function addTo(command: Command, words: string, host: CliHost): void {
     const pushed = await session.ask("envoys-push", input);
     await show(session, pushed, pattern === undefined ? null : await findNotAsked(session, pattern, pushed));
   });
+}
+
+/** A push to a large fleet may wait for page after page of silent agents. */
+function waitForAll(session: Session, dryRun: boolean): void {
+  if (!dryRun && !session.hasTimeout) session.timeoutMs = timeoutMsMax;
 }
 
 /** Each bolt matches a pattern against its own envoys, so no report has the unserved. A failure here fails no push. */
@@ -88,7 +93,7 @@ export function addBoltPush(group: Command, host: CliHost): void {
     .argument("<bolt>");
   withExample(command, "vigocli spanner bolt push west-1");
   attachMutation(command, host, async (session, { dryRun }, [bolt = ""]) => {
-    if (!session.hasTimeout) session.timeoutMs = timeoutMsMax;
+    waitForAll(session, dryRun);
     await show(session, await session.ask("bolt-push", { bolt, dryRun }), null);
   });
 }

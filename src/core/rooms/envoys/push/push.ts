@@ -261,7 +261,7 @@ export function requestPush(
   const options: PushOptions = { choice, dryRun };
   if (found?.value.id === self) return push(room, caller, options, ctx);
   const bolts = found === null ? view.members.map(({ id }) => id) : [found.value.id];
-  const most = choice.type === "names" ? 0 : Math.max(...bolts.map((one) => machines.at(one)?.size ?? 0));
+  const most = choice.type === "names" || dryRun ? 0 : Math.max(...bolts.map((one) => machines.at(one)?.size ?? 0));
   const moreMs = Math.floor(most / pageMax) * toMs(pushTimeout);
   const question = { kind: "push", bolts, request: { type: "push", ...options }, moreMs } as const;
   const isStarted = ctx.gather(call, question, { type: "push", dryRun });
