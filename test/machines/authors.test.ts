@@ -53,7 +53,7 @@ const waitingIn = (text: string): string =>
   /waits for .*vigocli (config publish \d+)/u.exec(text)?.[1] ?? expect.fail(text);
 const spread = () => soon(() => cli("config status")).toMatch(/east .* live\nwest .* live\n/u);
 
-const story = [publishAsAdmins, turnAuthorsOn, publishStrictly, addAuthors, mergeLists, loseAllKeys, loseDatabase];
+const story = [publishAsAdmins, turnAuthorsOn, addAuthors, mergeLists, loseAllKeys, loseDatabase];
 const played: Promise<void>[] = [];
 
 /** Each step goes on from the one before and is played once, so a test that runs alone catches up first. */
@@ -109,8 +109,12 @@ async function turnAuthorsOn(): Promise<void> {
   expect(await cli(`config publish --dry-run --on ${agent.hostname}`)).toMatch(/^0 .*1 would change/su);
   expect(await cli("config publish --key bob")).toMatch(/^4 AUTHOR_NEEDED/u);
   const before = await server("east").ask("config-export", {});
+  // Only the strict mark makes this command fail, so the mark has to be among what is signed and served.
+  const blind = "{command: blind, run: 'true', unless: no-such-program --check}";
+  writeFileSync(home("stacks/configcrates/motd.vgo"), `resources: [{file: /motd, source: files/motd}, ${blind}]\n`);
   expect(await cli("config publish")).toMatch(/^0 .*- two.*\+ three/su);
   await soon(motd).toBe("three");
+  await soon(() => cli("runs failures -o json")).toContain("no-such-program");
   expect(await cli("config publish")).toContain("already live");
   expect(await cli("config rollback 1 --yes")).toMatch(/^2 .*review it before signing/su);
   expect(await cli("config rollback 3 --yes")).toMatch(/^0 /u);
@@ -128,21 +132,6 @@ async function turnAuthorsOn(): Promise<void> {
   expect(execFileSync("sh", ["-c", verify], { cwd: home("out") }).toString()).toContain("Good");
 }
 
-test("a signed version binds its machines to the strict rules", () => playThrough(publishStrictly));
-
-async function publishStrictly(): Promise<void> {
-  const crate = home("stacks", "configcrates", "motd.vgo");
-  const command = "{command: blind, run: 'true', unless: no-such-program --check}";
-  write(home("stacks"), "strict");
-  writeFileSync(crate, `resources: [{file: /motd, source: files/motd}, ${command}]\n`);
-  expect(await cli("config publish --force")).toMatch(/^0 /u);
-  machine().start();
-  await soon(motd).toBe("strict");
-  await soon(() => cli("runs failures -o json")).toContain("no-such-program");
-  expect(await cli("config rollback 3 --yes")).toMatch(/^0 /u);
-  await soon(motd).toBe("two");
-}
-
 test("AU-7 AU-15 a second author signs from an ssh-agent, and the spare replaces a lost key", () =>
   playThrough(addAuthors));
 
@@ -154,7 +143,7 @@ async function addAuthors(): Promise<void> {
   execFileSync("ssh-add", ["-q", home("bob")], { env: asBob.environment });
   machine().start();
   for (const line of ["authors add bob bob.pub", "authors off -o json", "config propose"])
-    expect(await cli(`${line} --dry-run`)).toContain("would publish version 8");
+    expect(await cli(`${line} --dry-run`)).toContain("would publish version 6");
   expect(await cli("authors need 2")).toMatch(/^2 .*takes 3 authors/u);
   expect(await cli("authors add bob bob.pub")).toMatch(/^0 /u);
   expect(await cli(waitingIn(await cli("authors need 2")), "east", asBob)).toMatch(/^0 .*is published/su);
