@@ -32,11 +32,13 @@ describe.for(browsers)("in %s", (browserName) => {
 
   test("the five steps of the guide show what they say", async () => {
     const opened = await browser.open({ offline: true, viewport: { width: 1280, height: 800 } });
-    const { page, button, verdict, troubles } = await openPlayground(opened, top);
+    const { page, button, verdict, fingerprint, troubles } = await openPlayground(opened, top);
     const group = (name: string) => page.getByRole("group", { name, exact: true });
     const shows = (name: string, text: RegExp) => group(name).filter({ hasText: text }).waitFor();
     const tiles = (version: string) => page.locator(".tile", { has: page.getByText(version, { exact: true }) });
     await button("free play").click();
+    // The tests' Firefox always asks for reduced motion.
+    if (browserName === "firefox") await fingerprint().then(() => button("Play").click());
     await tiles("1").nth(14).waitFor();
 
     await button(/^Roster A: b3/u).click();
