@@ -21,6 +21,8 @@ export interface Run {
   readonly err: string;
   readonly asked: readonly { readonly verb: VerbName; readonly input: unknown }[];
   readonly targets: readonly Target[];
+  /** How long the last connection waits for an answer. */
+  readonly timeoutMs: number;
 }
 
 export type Answers = (verb: VerbName, input: unknown) => AnswerJson | Promise<AnswerJson>;
@@ -32,6 +34,7 @@ type Changes = Partial<CliHost> & { readonly hasPreview?: true };
 export async function run(line: string, answers: Answers = () => nothing, changes: Changes = {}): Promise<Run> {
   const asked: { verb: VerbName; input: unknown }[] = [];
   const targets: Target[] = [];
+  let timeoutMs = 0;
   let out = "";
   let err = "";
   const world: CliHost = {
@@ -45,8 +48,9 @@ export async function run(line: string, answers: Answers = () => nothing, change
     homeFolder: "/nonexistent",
     hostname: "east-1.example.com",
     nowMs: () => Date.UTC(2026, 2, 2),
-    connect: (target) => {
+    connect: (target, ms) => {
       targets.push(target);
+      timeoutMs = ms;
       return async (verb, input) => {
         if (verb === "preview" && changes.hasPreview !== true) return { answer: "preview", warnings: [] };
         asked.push({ verb, input });
@@ -62,7 +66,7 @@ export async function run(line: string, answers: Answers = () => nothing, change
   const words = line.split(" ").filter((word) => word !== "");
   const code = await runCli(words, world);
   if (!words.includes("--watch")) expectPublished(words, { out, err });
-  return { code, out, err, asked, targets };
+  return { code, out, err, asked, targets, timeoutMs };
 }
 
 /** Stdin that brings these pieces, then ends. */

@@ -66,7 +66,7 @@ export class Session {
   /** Whether the format is one for people: `table` or `wide`. */
   readonly isTable: boolean;
   readonly paint: Paint;
-  /** How long to wait for an answer. A slow command may set a longer time before its first request. */
+  /** How long to wait for an answer. */
   timeoutMs: number;
   /** Whether --timeout was given. */
   readonly hasTimeout: boolean;
@@ -87,6 +87,11 @@ export class Session {
     this.paint = paintFor(colorOf(this.options.color), facts);
     this.timeoutMs = timeoutOf(this.options.timeout);
     this.hasTimeout = command.getOptionValueSourceWithGlobals("timeout") === "cli";
+  }
+
+  /** Sets how long a slow command waits for an answer, unless --timeout was given. Call it before the first request. */
+  waitUpTo(timeoutMs: number): void {
+    if (!this.hasTimeout) this.timeoutMs = timeoutMs;
   }
 
   /** Sends a request to the server; a refusal in the answer is thrown. */

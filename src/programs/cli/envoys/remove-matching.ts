@@ -87,7 +87,7 @@ export async function removeMatching(session: Session, options: RemovalOptions):
   }
   // Without a terminal and without --yes, this refuses before any request is sent.
   if (!session.host.canConfirm) await session.confirm("", dryRun);
-  if (!session.hasTimeout) session.timeoutMs = pageTimeoutMs;
+  session.waitUpTo(pageTimeoutMs);
   const { envoys, skipped, missing } = await matching(session, options, seenBefore);
   if (envoys.length > 0) await session.confirm(questionOf(envoys), dryRun);
   const { removals, lost } = await removeAll(session, envoys, dryRun);

@@ -241,7 +241,7 @@ async function follow(
 
 async function verifyJournals(session: Session, options: FilterOptions & FileOptions): Promise<void> {
   const { bolt, since, from } = options;
-  if (!session.hasTimeout) session.timeoutMs = verifyTimeoutMs;
+  session.waitUpTo(verifyTimeoutMs);
   const nowMs = session.host.nowMs();
   const sinceMs = momentOf(since, nowMs);
   if (sinceMs !== null && sinceMs > nowMs) {

@@ -259,7 +259,7 @@ export async function prepareJoin(
   const input = { from: from.map(memberUrl), allowAddress, dryRun };
   if (again && (options.code ?? options.codeFile) !== undefined)
     throw badUsage("--again takes no invite.", words, "repeat the command with either --again or the invite");
-  if (!session.hasTimeout) session.timeoutMs = joinTimeoutMs;
+  session.waitUpTo(joinTimeoutMs);
   if (again) return async () => ({ ...(await withProgress(session, joinAgain(session, input))), warnings: [] });
   const code = await codeOf(session, options, words);
   return async () => {

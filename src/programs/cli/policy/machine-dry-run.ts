@@ -14,7 +14,7 @@ export function prepareOn(session: Session, { on, dryRun }: { readonly on?: stri
     const message = "--on is for dry runs: a policy is published to all machines or to none.";
     throw badUsage(message, on, "repeat the command with --dry-run");
   }
-  if (!session.hasTimeout) session.timeoutMs += dryRunLimits.machineMs;
+  session.waitUpTo(session.timeoutMs + dryRunLimits.machineMs);
 }
 
 /**

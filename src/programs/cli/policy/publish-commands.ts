@@ -166,7 +166,7 @@ async function prepare(session: Session, options: PublishOptions): Promise<Publi
   if (options.staged === true && options.now === true)
     throw badUsage("--staged and --now exclude each other.", "--now", "use only one of them");
   prepareOn(session, options);
-  if (!session.hasTimeout) session.timeoutMs += checkingMs;
+  session.waitUpTo(session.timeoutMs + checkingMs);
   // This asks nothing. Without a terminal it refuses at once, unless --yes or --dry-run is given.
   if (!session.host.canConfirm) await session.confirm("", dryRun, reaches);
   return options.on === undefined ? options : { ...options, on: await nameForOrder(session, options.on) };

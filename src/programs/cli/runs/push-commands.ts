@@ -72,7 +72,7 @@ function addTo(command: Command, words: string, host: CliHost): void {
 
 /** A push to a large fleet may wait for page after page of silent agents. */
 function waitForAll(session: Session, dryRun: boolean): void {
-  if (!dryRun && !session.hasTimeout) session.timeoutMs = timeoutMsMax;
+  if (!dryRun) session.waitUpTo(timeoutMsMax);
 }
 
 /** Each bolt matches a pattern against its own envoys, so no report has the unserved. A failure here fails no push. */

@@ -56,7 +56,7 @@ async function checkDatabases(session: Session): Promise<void> {
     const message = `The disk of ${status.name} hangs, so nothing can be read from it.`;
     throw new Refused({ code: "CHECKS_FAILED", message, next: "vigocli doctor" });
   }
-  if (!session.hasTimeout) session.timeoutMs = readingTimeoutMs;
+  session.waitUpTo(readingTimeoutMs);
   const { databases } = await session.ask("database-check", {});
   const rows = databases.map((one) => ({
     name: one.copyOf === null ? status.name : nameOf(status, one.copyOf),

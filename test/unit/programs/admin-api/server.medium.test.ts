@@ -36,6 +36,7 @@ interface Served {
   readonly url: string;
   readonly tls: TlsMaterial;
   readonly asked: AdminRequest[];
+  readonly journaled: AdminRequest[];
   readonly broken: unknown[];
   /** Where wrong tokens came from. */
   readonly wrong: string[];
@@ -50,6 +51,7 @@ async function serve(answer: (request: AdminRequest) => AdminAnswer, connections
   const paths = { certFile: path("cert"), keyFile: path("key"), caFile: path("ca"), caKeyFile: path("ca_key") };
   const tls = await openTls(paths, { hostname: "127.0.0.1", sans: [], nowMs: Date.now() });
   const asked: AdminRequest[] = [];
+  const journaled: AdminRequest[] = [];
   const broken: unknown[] = [];
   const wrong: string[] = [];
   open = await openAdminServer({
@@ -58,9 +60,8 @@ async function serve(answer: (request: AdminRequest) => AdminAnswer, connections
     tls: { cert: tls.certPem, key: tls.keyPem },
     tokens: accessTokens(token),
     ask: (_user, given) => {
-      if (given.type === "journal-record") return Promise.resolve({ type: "journal-recorded" });
-      asked.push(given);
-      return Promise.resolve(answer(given));
+      (given.type === "journal-record" ? journaled : asked).push(given);
+      return Promise.resolve(given.type === "journal-record" ? { type: "journal-recorded" } : answer(given));
     },
     join: (frame) => Promise.resolve(new Uint8Array([...frame].reverse())),
     ready: () => ({ ready: false, why: "the disk failed" }),
@@ -83,7 +84,7 @@ async function serve(answer: (request: AdminRequest) => AdminAnswer, connections
       token: given.token ?? token,
       timeoutMs: waitTimeoutMs,
     });
-  return { url, tls, asked, broken, wrong, client };
+  return { url, tls, asked, journaled, broken, wrong, client };
 }
 
 const refusal: Refusal = {
@@ -416,4 +417,10 @@ test("AM-11 AM-1 the script of bootstrap is open to all, names pin and hash, and
   expect(spawnSync("sh", ["-n"], { input: script.body }).status).toBe(0);
   const agent = await raw(`${url}/bootstrap/agent.tgz`, { method: "GET" });
   expect({ status: agent.status, body: agent.body }).toEqual({ status: 200, body: "\u0001\u0002\u0003" });
+});
+
+test("a page of removals that is invalid gets a journal entry, although a valid one has only those of its machines", async () => {
+  const { client, journaled } = await serve(() => ({ type: "journal-recorded" }));
+  expect(await client().ask("envoys-remove", { envoys: "all" })).toMatchObject({ answer: "refused" });
+  expect(JSON.stringify(journaled)).toMatch(/envoys-remove.*REQUEST_INVALID/u);
 });

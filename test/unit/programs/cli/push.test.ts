@@ -76,3 +76,13 @@ test("a pattern given as a name points to --pattern", async () => {
   const { err } = await run("force-push *.example.com", () => pushed({ report }));
   expect(err).toMatch(/ENVOY_UNKNOWN: .*--pattern '\*.example.com'/u);
 });
+
+test.each([
+  ["envoys push --pattern *.example.com", 300_000],
+  ["spanner bolt push east-1", 300_000],
+  ["envoys remove --reachability offline --yes", 120_000],
+  ["envoys push --pattern *.example.com --timeout 7s", 7_000],
+  ["envoys remove --reachability offline --yes --timeout 7s", 7_000],
+])("`%s` waits %i ms for an answer", async (line, timeoutMs) => {
+  expect(await run(line)).toMatchObject({ timeoutMs });
+});
