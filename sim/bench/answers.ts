@@ -9,7 +9,7 @@ import { entryKeyOf, noAgents, withEntries, type AgentTable } from "../../src/co
 import { factIndexOf } from "../../src/core/fleet-model/fact-index.ts";
 import { packFacts, type PackedFacts } from "../../src/core/fleet-model/packed-facts.ts";
 import { sampleFacts } from "../../src/core/policy/facts.ts";
-import { factCountsOf, groupingByFacts, matchingFacts, RowFacts } from "../../src/core/rooms/query/facts.ts";
+import { factCountsOf, groupingByFacts, matchingFacts, RowFacts } from "../../src/core/rooms/fleet/query/facts.ts";
 import { wantedBy } from "../../src/core/fleet-model/policy-state.ts";
 import { LivePolicy } from "../../src/core/policy/live.ts";
 import { policyContaining } from "../scenario/publish.ts";
@@ -23,7 +23,7 @@ import type { FleetVersion } from "../../src/core/fleet-model/fleet-history.ts";
 import { diffRows } from "../../src/core/fleet-model/fleet-patch.ts";
 import { decodeRows, encodeRows, fleetRow, type FleetRow } from "../../src/core/fleet-model/fleet-row.ts";
 import { Chunk, chunkDigest, chunkRowsMax, FleetTree, rootOf } from "../../src/core/fleet-model/fleet-tree.ts";
-import { rowMatcher, scanStart, pageOf, continueScan } from "../../src/core/rooms/query/envoy-scan.ts";
+import { rowMatcher, scanStart, pageOf, continueScan } from "../../src/core/rooms/fleet/query/envoy-scan.ts";
 import {
   allEnvoys,
   envoyPageMax,
@@ -32,9 +32,9 @@ import {
   type EnvoyQuery,
   type EnvoySort,
 } from "../../src/core/protocol/envoys.ts";
-import { mergePages } from "../../src/core/rooms/query/merging.ts";
-import { groupingOf, nextStep, pageAt, type Counted } from "../../src/core/rooms/query/offset-search.ts";
-import { continueTally, countsOf, startTally } from "../../src/core/rooms/query/row-tally.ts";
+import { mergePages } from "../../src/core/rooms/fleet/query/merging.ts";
+import { groupingOf, nextStep, pageAt, type Counted } from "../../src/core/rooms/fleet/query/offset-search.ts";
+import { continueTally, countsOf, startTally } from "../../src/core/rooms/fleet/query/row-tally.ts";
 import { encodeFrame } from "../../src/core/wire/frames.ts";
 import { medianOf, medianTimer, quantileOf, repeated, timed, type Report } from "./figure.ts";
 

@@ -2,7 +2,7 @@
 import type { SavedState } from "../../src/core/protocol/durable.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
-import { isRemembered } from "../../src/core/rooms/envoys/records/ledger.ts";
+import { isRemembered } from "../../src/core/rooms/fleet/envoys/records/ledger.ts";
 
 /** The first place that has the machine, in words; null if none has. */
 export function traceAt(server: SimProcess, { id }: SimEnvoy, running: readonly SimProcess[]): string | null {

@@ -2,61 +2,61 @@
 budgets:
   budget-counted-per-bolt:
     bug: Each bolt counts only its own suspects, so the rollout does not pause.
-    in: src/core/rooms/rollouts/gate.ts
+    in: src/core/rooms/policy/rollouts/gate.ts
     replace: suspicions.find((suspicion) => suspectCount(scene, suspicion) >
     with: suspicions.find((suspicion) => scene.room.state.ownSuspects[suspicion].length >
   good-run-clears-count-of-failures:
     bug: A good run resets the count of failures, so a third one never halts.
-    in: src/core/rooms/rollouts/transitions.ts
+    in: src/core/rooms/policy/rollouts/transitions.ts
     replace: "spells: past.spells + 1"
     with: "spells: 1"
   finish-omits-silenced-machines:
     bug: A finished rollout does not name the machines that fell silent within the budget.
-    in: src/core/rooms/rollouts/left-out.ts
+    in: src/core/rooms/policy/rollouts/left-out.ts
     replace: "if (machine.isOffline || isAway(watch)) return"
     with: 'if (troubleOf(watch) === "silent") return'
   newcomer-goes-with-its-wave:
     bug: A machine that enrolls during a rollout gets the candidate with the wave of its name.
-    in: src/core/rooms/rollouts/tally.ts
+    in: src/core/rooms/policy/rollouts/tally.ts
     replace: else if (isNewcomer) tally.newcomers.push(envoy);
     with: ""
     and:
-      - in: src/core/rooms/rollouts/offer.ts
+      - in: src/core/rooms/policy/rollouts/offer.ts
         replace: "isNewcomer(scene, machine, details) ? rollout.lastWave : rollout.waveOf(machine.hostname);"
         with: rollout.waveOf(machine.hostname);
   rollout-never-pauses:
     bug: No number of suspect machines pauses a rollout.
-    in: src/core/rooms/rollouts/gate.ts
+    in: src/core/rooms/policy/rollouts/gate.ts
     replace: if (!scene.rollout.hasBudgets) return undefined;
     with: return undefined;
   pause-is-only-shown:
     bug: The status shows a pause, and the waves go on.
-    in: src/core/rooms/rollouts/gate.ts
+    in: src/core/rooms/policy/rollouts/gate.ts
     replace: if (overBudget(scene) === undefined) return
     with: return
   one-good-run-ends-suspicion:
     bug: A machine that has failed leaves the budget with its next good run.
-    in: src/core/rooms/rollouts/judging.ts
+    in: src/core/rooms/policy/rollouts/judging.ts
     replace: ">= recoveryCheckins * world.config.checkinUs"
     with: ">= 0"
   lasting-failure-halts-late:
     bug: A failure has to last twice as long before it halts.
-    in: src/core/rooms/rollouts/suspects.ts
+    in: src/core/rooms/policy/rollouts/suspects.ts
     replace: heardUs > (budgets.lastingCheckins - 1) *
     with: heardUs > 2 * budgets.lastingCheckins *
   small-wave-gets-budgets:
     bug: The machines of a small wave are not early.
-    in: src/core/rooms/rollouts/suspects.ts
+    in: src/core/rooms/policy/rollouts/suspects.ts
     replace: "< budgets.smallWave"
     with: "< 0"
   too-much-silence-never-halts:
     bug: A rollout stays paused while too many machines are silent, and never halts.
-    in: src/core/rooms/rollouts/silence.ts
+    in: src/core/rooms/policy/rollouts/silence.ts
     replace: lasting.slice(0, Math.max(0, most))
     with: lasting.slice(0, 0)
   finish-omits-failing-machines:
     bug: A finished rollout does not name the machines that fail.
-    in: src/core/rooms/rollouts/left-out.ts
+    in: src/core/rooms/policy/rollouts/left-out.ts
     replace: "failureOf(watch) !== null || troubleOf"
     with: "troubleOf"
 restore:

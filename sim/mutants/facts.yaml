@@ -15,7 +15,7 @@ facts:
   copied-facts-are-not-stored:
     bug: "P4: after a restart a bolt knows no facts of a bolt that is down."
     about: reads
-    in: src/core/rooms/query/stored-agent-tables.ts
+    in: src/core/rooms/fleet/query/stored-agent-tables.ts
     replace: ...changedFacts(room, tables, isStopping)
     with: ...changedFacts(room, [own], isStopping)
   refused-facts-are-not-told-again:

@@ -3,7 +3,7 @@ guard:
   guard-is-not-given:
     bug: A bolt gives the candidate of a rollout without putting the machine under its guard.
     about: guard
-    in: src/core/rooms/rollouts/offer.ts
+    in: src/core/rooms/policy/rollouts/offer.ts
     replace: "return { ...offer, guard: { silenceMs, base } };"
     with: return offer;
   guard-does-not-wait:

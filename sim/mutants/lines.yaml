@@ -19,13 +19,13 @@ lines:
   fetch-starts-over:
     bug: After a break, a bolt fetches a file from its first part again.
     about: regions
-    in: src/core/rooms/policy/fetch-files.ts
+    in: src/core/rooms/policy/policy/fetch-files.ts
     replace: fetch.asked = fetch.written;
     with: fetch.asked = fetch.written = 0;
   no-patience-after-a-break:
     bug: After a short break, a bolt gives a file up and serves its version, so its machines fetch it elsewhere.
     about: regions
-    in: src/core/rooms/policy/fetch-files.ts
+    in: src/core/rooms/policy/policy/fetch-files.ts
     replace: 'files.patience = { cause: "break", until: after(why === "late" ? partAt : ctx.world.now, stallTime) };'
     with: files.patience = null;
   slow-part-fails-its-file:

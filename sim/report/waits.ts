@@ -20,7 +20,7 @@ export function waitFields(bolt: Bolt, world: SimWorld): Record<string, string> 
     const wait = operations.find((one) => isExchange(one) && peerOf(one) === peer);
     const how = wait === undefined ? "no call or write is under way that would end it" : `it waits for its ${wait.on}`;
     fields[`${prefix}its exchange with ${world.byId(peer)?.name ?? peer.slice(0, 10)}`] =
-      `in the step ${step.phase}; ${how} (src/core/rooms/gossip/exchange.ts)`;
+      `in the step ${step.phase}; ${how} (src/core/rooms/spanner/gossip/exchange.ts)`;
   }
   for (const on of new Set(operations.map((one) => one.on))) {
     const purposes = operations

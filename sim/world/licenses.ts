@@ -8,20 +8,20 @@ import {
   authorityText,
   parseAuthority,
   parseAuthoritySecret,
-} from "../../src/core/rooms/license/authority.ts";
-import { checkLicense, licenseInForce, type LicenseInForce } from "../../src/core/rooms/license/license-checks.ts";
+} from "../../src/core/rooms/fleet/license/authority.ts";
+import { checkLicense, licenseInForce, type LicenseInForce } from "../../src/core/rooms/fleet/license/license-checks.ts";
 import {
   findMachineFingerprint,
   machineFingerprint,
   type MachineFingerprint,
-} from "../../src/core/rooms/license/machine.ts";
+} from "../../src/core/rooms/fleet/license/machine.ts";
 import {
   licenseBytes,
   licenseFile,
   parsePastedLicense,
   type LicenseTerms,
   type Tier,
-} from "../../src/core/rooms/license/terms.ts";
+} from "../../src/core/rooms/fleet/license/terms.ts";
 import { epochMs } from "./clock.ts";
 import type { LicenseReport } from "../../src/core/protocol/license.ts";
 

@@ -7,7 +7,7 @@ import { programs } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 
 test("MU-2 SM-9 oracles kill planted bugs, which reach no file", () => {
-  const files = [programs.vigosim, join(import.meta.dirname, "../../src/core/rooms/policy/history.ts")];
+  const files = [programs.vigosim, join(import.meta.dirname, "../../src/core/rooms/policy/policy/history.ts")];
   const before = files.map((file) => statSync(file).mtimeMs);
   const oracles = {
     "invite-spent-twice": "I3",
@@ -49,7 +49,7 @@ test("SM-9 the topic convergence kills the bugs of merging, views, invites and f
 
 test.for([[], ["--together"]])("a mutant that survives, does not compile or exits is not killed %s", (more) => {
   const catalog = join(tempFolder(), "bugs.yaml");
-  const edit = { bug: "A bug.", about: "policy", in: "src/core/rooms/incarnation.ts", replace: "above + 1" };
+  const edit = { bug: "A bug.", about: "policy", in: "src/core/rooms/spanner/incarnation.ts", replace: "above + 1" };
   const restart = {
     harmless: { ...edit, with: "1 + above" },
     unfinished: { ...edit, with: "((" },
@@ -72,7 +72,7 @@ test("mutants that hang, throw or leave something behind are found, and spoil no
     replace,
     with: edited,
   });
-  const atStart = (code: string) => edit("rooms/incarnation", "above + 1", `(() => { ${code} })()`);
+  const atStart = (code: string) => edit("rooms/spanner/incarnation", "above + 1", `(() => { ${code} })()`);
   const check = "if (!condition) throw new Bug(text);";
   const faults = {
     loop: atStart("for (;;) try { while (true); } catch {}"),

@@ -2,8 +2,8 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { isPrintable } from "../../src/core/kernel/text.ts";
-import { parseLicense, termsFault, type LicenseTerms } from "../../src/core/rooms/license/terms.ts";
-import { machineFingerprint } from "../../src/core/rooms/license/machine.ts";
+import { parseLicense, termsFault, type LicenseTerms } from "../../src/core/rooms/fleet/license/terms.ts";
+import { machineFingerprint } from "../../src/core/rooms/fleet/license/machine.ts";
 import { authorityKey, licenseSignatures, signedFile } from "../support/licenses.ts";
 import { sampled } from "../support/sampling.ts";
 

@@ -21,7 +21,7 @@ import {
   decidePlacement,
   onOffer,
   removedRecord,
-} from "../../src/core/rooms/envoys/records/placement-transitions.ts";
+} from "../../src/core/rooms/fleet/envoys/records/placement-transitions.ts";
 import type { BoltId, EnvoyId, RowId } from "../../src/core/kernel/id.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import { unsigned } from "../support/verified.ts";

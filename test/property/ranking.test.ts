@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { fleetRow, type SourcedRow, type FleetRow } from "../../src/core/fleet-model/fleet-row.ts";
 import { FleetTree } from "../../src/core/fleet-model/fleet-tree.ts";
 import { noHealth } from "../../src/core/fleet-model/run.ts";
-import { Ranking, type ReportedFleet } from "../../src/core/rooms/query/machines/ranking.ts";
+import { Ranking, type ReportedFleet } from "../../src/core/rooms/fleet/query/machines/ranking.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
 

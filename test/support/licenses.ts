@@ -6,9 +6,9 @@ import {
   parseLicense,
   type License,
   type LicenseTerms,
-} from "../../src/core/rooms/license/terms.ts";
-import type { LicenseContext } from "../../src/core/rooms/license/license-checks.ts";
-import { machineFingerprint } from "../../src/core/rooms/license/machine.ts";
+} from "../../src/core/rooms/fleet/license/terms.ts";
+import type { LicenseContext } from "../../src/core/rooms/fleet/license/license-checks.ts";
+import { machineFingerprint } from "../../src/core/rooms/fleet/license/machine.ts";
 import { toHex } from "../../src/core/kernel/hex.ts";
 import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
 

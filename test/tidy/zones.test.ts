@@ -5,7 +5,7 @@ import { loadProject } from "./source.ts";
 import { core, zoneFindings } from "./zones.ts";
 
 const inCore = (line: string): string[] =>
-  zoneFindings([{ path: "src/core/rooms/gossip/x.ts", text: `/** x */\n${line}\n` }]);
+  zoneFindings([{ path: "src/core/rooms/spanner/gossip/x.ts", text: `/** x */\n${line}\n` }]);
 const inSim = (path: string, line: string): string[] => zoneFindings([{ path, text: `/** x */\n${line}\n` }]);
 
 test("TI-2 TI-3 TI-4 TI-5 TI-6 TI-7 TI-8 hold in this tree", () => {
@@ -14,7 +14,7 @@ test("TI-2 TI-3 TI-4 TI-5 TI-6 TI-7 TI-8 hold in this tree", () => {
 
 test("TI-2 a finding names the rule, the place and the culprit", () => {
   expect(inCore("export const now = Date.now();")).toEqual([
-    "TI-2 core rooms have no clock and no timers: src/core/rooms/gossip/x.ts:2 uses Date.now",
+    "TI-2 core rooms have no clock and no timers: src/core/rooms/spanner/gossip/x.ts:2 uses Date.now",
   ]);
 });
 

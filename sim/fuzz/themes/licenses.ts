@@ -1,5 +1,5 @@
 /** The theme `licenses` of random scenarios: few seats, early ends, and replacements. */
-import { tiers } from "../../../src/core/rooms/license/terms.ts";
+import { tiers } from "../../../src/core/rooms/fleet/license/terms.ts";
 import { licenseFiles } from "../../world/licenses.ts";
 import {
   momentText,

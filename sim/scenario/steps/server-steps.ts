@@ -3,7 +3,7 @@ import { z } from "zod";
 import type { SignatureScheme } from "../../../src/core/driver/keys.ts";
 import { toMs } from "../../../src/core/kernel/time.ts";
 import type { BoltConfig } from "../../../src/core/rooms/context.ts";
-import { parseLicense, tiers } from "../../../src/core/rooms/license/terms.ts";
+import { parseLicense, tiers } from "../../../src/core/rooms/fleet/license/terms.ts";
 import { epochMs } from "../../world/clock.ts";
 import { chooseLicense, licenseFiles, nodesOf, simLicense, simLicenseText } from "../../world/licenses.ts";
 import { name, span } from "../fields.ts";

@@ -9,8 +9,8 @@ import { filesOf } from "../../core/policy/file-source.ts";
 import type { SavedState, Write } from "../../core/protocol/durable.ts";
 import { pageSetting, savedPages } from "../../core/protocol/removals.ts";
 import type { SignedRow } from "../../core/roster/row.ts";
-import { RemovalLog } from "../../core/rooms/envoys/removals/removal-log.ts";
-import { baseWrite, savedBase } from "../../core/rooms/policy/stacks-base.ts";
+import { RemovalLog } from "../../core/rooms/fleet/envoys/removals/removal-log.ts";
+import { baseWrite, savedBase } from "../../core/rooms/policy/policy/stacks-base.ts";
 
 /** The rows that end a member, an invite or a recovery key. */
 const endingKinds: ReadonlySet<SignedRow["message"]["body"]["kind"]> = new Set([

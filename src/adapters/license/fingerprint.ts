@@ -1,13 +1,13 @@
 /**
  * A license is bound to one machine. This file gathers the parts that identify the machine: its machine id, the
  * hardware address of a network card, and the key of its TLS CA (SY-17). None depends on whether the network is up, so
- * a server can start before the network does. src/core/rooms/license/machine.ts hashes them to a fingerprint.
+ * a server can start before the network does. src/core/rooms/fleet/license/machine.ts hashes them to a fingerprint.
  */
 import { readFileSync, readdirSync, realpathSync } from "node:fs";
 import { networkInterfaces, type NetworkInterfaceInfo } from "node:os";
 import { basename, join } from "node:path";
 import { compareText } from "../../core/kernel/collections.ts";
-import { machineFingerprint, type MachineFingerprint, type MachineParts } from "../../core/rooms/license/machine.ts";
+import { machineFingerprint, type MachineFingerprint, type MachineParts } from "../../core/rooms/fleet/license/machine.ts";
 import { loadText } from "../os/files.ts";
 import { Refused } from "../os/refused.ts";
 import { pinOf } from "../crypto/pin.ts";

@@ -9,15 +9,15 @@ import { fromHex } from "../../core/kernel/hex.ts";
 import { quoted } from "../../core/kernel/text.ts";
 import { done, refused, type Outcome, type Refusal } from "../../core/kernel/refusal.ts";
 import type { SignatureScheme } from "../../core/driver/keys.ts";
-import { authorityText, parseAuthority } from "../../core/rooms/license/authority.ts";
+import { authorityText, parseAuthority } from "../../core/rooms/fleet/license/authority.ts";
 import {
   checkLicense,
   licenseInForce,
   type LicenseContext,
   type LicenseInForce,
   type LicenseVerdict,
-} from "../../core/rooms/license/license-checks.ts";
-import { licenseLimitBytes, parsePastedLicense, type License } from "../../core/rooms/license/terms.ts";
+} from "../../core/rooms/fleet/license/license-checks.ts";
+import { licenseLimitBytes, parsePastedLicense, type License } from "../../core/rooms/fleet/license/terms.ts";
 import { loadText, makeFolder, openFileMode, saveFile, secretFolderMode } from "../os/files.ts";
 import { Refused, storageRefusal, systemCode } from "../os/refused.ts";
 import { decodeText } from "../input/text.ts";

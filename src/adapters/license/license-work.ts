@@ -15,8 +15,8 @@ import {
   authorityText,
   parseAuthority,
   parseAuthoritySecret,
-} from "../../core/rooms/license/authority.ts";
-import { checkLicense, type LicenseVerdict } from "../../core/rooms/license/license-checks.ts";
+} from "../../core/rooms/fleet/license/authority.ts";
+import { checkLicense, type LicenseVerdict } from "../../core/rooms/fleet/license/license-checks.ts";
 import {
   licenseBytes,
   licenseFile,
@@ -28,8 +28,8 @@ import {
   type License,
   type LicenseTerms,
   type Tier,
-} from "../../core/rooms/license/terms.ts";
-import { findMachineFingerprint, type MachineFingerprint } from "../../core/rooms/license/machine.ts";
+} from "../../core/rooms/fleet/license/terms.ts";
+import { findMachineFingerprint, type MachineFingerprint } from "../../core/rooms/fleet/license/machine.ts";
 import { parseDuration } from "../yaml/units.ts";
 import { loadFile, openFileMode, secretFileMode, syncFolder, writeAll } from "../os/files.ts";
 import { Refused, storageRefusal, systemCode } from "../os/refused.ts";

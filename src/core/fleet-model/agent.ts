@@ -47,7 +47,7 @@ export const envoyTakenOut = "ENVOY_REMOVED";
 /** Only a bolt that is out of the spanner has placed the agent, and an operator has to admit it. */
 export const envoyUnconfirmed = "ENVOY_UNCONFIRMED";
 
-/** Names the version that a bolt last gave a machine, in hex. See src/core/rooms/stamps.ts. */
+/** Names the version that a bolt last gave a machine, in hex. See src/core/rooms/policy/stamps.ts. */
 export type VersionStamp = string;
 export const stampBytesMax = 128;
 

@@ -1,6 +1,6 @@
 /**
  * The record of one envoy at a bolt, on disk and in one state at a time;
- * `src/core/rooms/envoys/records/placement-transitions.ts` has the transitions.
+ * `src/core/rooms/fleet/envoys/records/placement-transitions.ts` has the transitions.
  *
  *               enroll, offer, adopt          receipt of that placement
  *   (nothing) ----------------------> granted ---------------------------> held

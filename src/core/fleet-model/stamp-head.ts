@@ -1,4 +1,4 @@
-/** The beginning of a stamp, which agents read too. The rest of it is for bolts alone (src/core/rooms/stamps.ts). */
+/** The beginning of a stamp, which agents read too. The rest of it is for bolts alone (src/core/rooms/policy/stamps.ts). */
 import { Malformed, type Reader, type Writer } from "../kernel/bytes.ts";
 import { toHex } from "../kernel/hex.ts";
 

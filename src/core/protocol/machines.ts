@@ -1,4 +1,4 @@
-/** The one answer to "which machines are there?" (QU-120), as rooms ask for it. rooms/query/machines gives it. */
+/** The one answer to "which machines are there?" (QU-120), as rooms ask for it. rooms/fleet/query/machines gives it. */
 import type { AgentTable, MoveMark } from "../fleet-model/agent-table.ts";
 import type { FleetRow, SourcedRow } from "../fleet-model/fleet-row.ts";
 import type { FleetTree } from "../fleet-model/fleet-tree.ts";

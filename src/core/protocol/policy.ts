@@ -184,7 +184,7 @@ export interface OldAgentsPage {
  */
 export const oldAgentsLimits = { page: 200, asked: 5_000, named: 200 } as const;
 
-/** The version that a machine holds, by its stamp (rooms/stamps.ts). */
+/** The version that a machine holds, by its stamp (rooms/policy/stamps.ts). */
 export interface HeldVersion {
   readonly version: number;
   /** Null on a standalone server, and for a machine without a stamp. */

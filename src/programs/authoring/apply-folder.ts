@@ -16,7 +16,7 @@ import { exitCodes, type ExitCode } from "../../core/kernel/errors/exit-codes.ts
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import type { Facts } from "../../core/policy/facts.ts";
 import { lineCatalog, catalogResources, type Catalog } from "../../core/policy/live.ts";
-import { sourceChanged } from "../../core/rooms/policy/refusals.ts";
+import { sourceChanged } from "../../core/rooms/policy/policy/refusals.ts";
 import type { ApplyFlags } from "../agent/apply-options.ts";
 import type { DeferredStep, LocalRun } from "../agent/apply.ts";
 import { runCatalog, type RunTarget } from "../agent/catalog-run.ts";

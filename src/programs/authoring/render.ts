@@ -14,7 +14,7 @@ import { resourceLimits } from "../../core/policy/resource-limits.ts";
 import { fieldOf, kindOf, resourceId, type FileResource, type Resource } from "../../core/policy/resource.ts";
 import { hiddenText, secretsOf } from "../../core/policy/secrets.ts";
 import { withinJson } from "../../core/policy/variable-value.ts";
-import { sourceChanged } from "../../core/rooms/policy/refusals.ts";
+import { sourceChanged } from "../../core/rooms/policy/policy/refusals.ts";
 import { fillOrStop } from "../agent/apply-values.ts";
 import { nodeArchOf } from "../agent/machine-facts.ts";
 import { withHealthLast } from "../agent/resources/commands/health.ts";

@@ -7,7 +7,7 @@ import { boltInputs, type TimedStore } from "../../adapters/checks/bolt-inputs.t
 import { monotonicUs, wallMs } from "../../adapters/os/clock.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import type { Bolt } from "../../core/bolt/bolt.ts";
-import { hasInheritedPatterns } from "../../core/rooms/membership/claim.ts";
+import { hasInheritedPatterns } from "../../core/rooms/spanner/membership/claim.ts";
 import type { AccessTokens } from "../admin-api/access/access-tokens.ts";
 import { datedTokens } from "../admin-api/access/token-ends.ts";
 import { Monitor, type MonitorOptions } from "./monitor.ts";

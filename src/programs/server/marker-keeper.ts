@@ -7,7 +7,7 @@ import type { Log } from "../../adapters/os/log.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import type { Bolt } from "../../core/bolt/bolt.ts";
 import { boltIdOf } from "../../core/kernel/id.ts";
-import { belongingIn } from "../../core/rooms/membership/lost-database.ts";
+import { belongingIn } from "../../core/rooms/spanner/membership/lost-database.ts";
 import type { ServerContext } from "./server-context.ts";
 
 const othersMax = 16;

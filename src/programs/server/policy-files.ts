@@ -7,7 +7,7 @@ import { Refused, storageRefusal, systemCode } from "../../adapters/os/refused.t
 import { sha256Hex } from "../../core/kernel/digest.ts";
 import { done, refused, type Outcome } from "../../core/kernel/refusal.ts";
 import { fileLimits } from "../../core/policy/file-source.ts";
-import { sourcesNotStored } from "../../core/rooms/policy/refusals.ts";
+import { sourcesNotStored } from "../../core/rooms/policy/policy/refusals.ts";
 import type { PolicyFiles } from "../admin-api/server-parts.ts";
 import { fileStoreFolder, spareBytes, uploadsFolder } from "./file-store.ts";
 import { stacksFolder } from "./stacks.ts";

@@ -8,7 +8,7 @@ import type { ServerConfig } from "../../adapters/config/server-config.ts";
 import type { SignatureScheme } from "../../core/driver/keys.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { JournalOrder } from "../../core/protocol/journal.ts";
-import type { LicenseInForce } from "../../core/rooms/license/license-checks.ts";
+import type { LicenseInForce } from "../../core/rooms/fleet/license/license-checks.ts";
 import { claimTexts, claimedNamesOf, type ConfiguredClaim } from "../../core/roster/rest.ts";
 import type { InstalledLicenses } from "../../adapters/license/license-files.ts";
 import type { Log, Loggers } from "../../adapters/os/log.ts";

@@ -16,7 +16,7 @@ import { nameOf } from "../../roster/names.ts";
 import { successorOf } from "../../roster/routing.ts";
 import type { CarriedOut } from "../confirming.ts";
 import type { CallOutcome, World } from "../context.ts";
-import { isMemberKey, keepersOf } from "../keepers.ts";
+import { isMemberKey, keepersOf } from "../spanner/keepers.ts";
 import type { Handlers, Room } from "../room.ts";
 import { answerWith, notAtStandby } from "./answers.ts";
 import { callTimeout, nextRound, pauseAfter, takePartAsked, takeReply } from "./rounds.ts";

@@ -6,7 +6,7 @@ import { Malformed } from "../../../core/kernel/bytes.ts";
 import { sha256Hex } from "../../../core/kernel/digest.ts";
 import { done, refused } from "../../../core/kernel/refusal.ts";
 import { decodeSigning } from "../../../core/policy/codec.ts";
-import { policyInvalid } from "../../../core/rooms/policy/refusals.ts";
+import { policyInvalid } from "../../../core/rooms/policy/policy/refusals.ts";
 import { refusedJson } from "../refusal-json.ts";
 import { answer, serverVerb, verb } from "../verb.ts";
 import { bytesOfHex } from "../words.ts";

@@ -13,8 +13,8 @@ import { policyLimits } from "../../../core/policy/policy.ts";
 import type { AdminRequest } from "../../../core/protocol/admin.ts";
 import { authorNeeded, nothingPublished, versionNotHere, type DryRunTarget } from "../../../core/protocol/policy.ts";
 import { overrides } from "../../../core/protocol/overrides.ts";
-import { validInSlices } from "../../../core/rooms/policy/policy-cache.ts";
-import { versionUnreadable } from "../../../core/rooms/policy/refusals.ts";
+import { validInSlices } from "../../../core/rooms/policy/policy/policy-cache.ts";
+import { versionUnreadable } from "../../../core/rooms/policy/policy/refusals.ts";
 import { rowLimits } from "../../../core/roster/row.ts";
 import { lineDiffs } from "../questions/line-diffs.ts";
 import { findMachine } from "../questions/named-machine.ts";
@@ -25,7 +25,7 @@ import { bytesOfHex } from "../words.ts";
 import { askedBolt, cursor, dryRun, noInput, unconfirmed } from "./fields.ts";
 import { pausesBriefSchema } from "../../../adapters/status/pause-json.ts";
 import { commitPattern, joinComment } from "../../../core/protocol/version-comment.ts";
-import { keptPolicies } from "../../../core/rooms/policy/history.ts";
+import { keptPolicies } from "../../../core/rooms/policy/policy/history.ts";
 
 const changeSchema = z
   .object({

@@ -17,7 +17,7 @@ import { withPlan } from "../../../core/policy/codec.ts";
 import type { Policy } from "../../../core/policy/policy.ts";
 import { planChanged } from "../../../core/protocol/policy.ts";
 import { isStuck } from "../../../core/protocol/rollouts.ts";
-import { versionIsLive, versionUnreadable } from "../../../core/rooms/policy/refusals.ts";
+import { versionIsLive, versionUnreadable } from "../../../core/rooms/policy/policy/refusals.ts";
 import { showPublished, type Published, type PublishOptions } from "../policy/publish-output.ts";
 import { badUsage, type Session } from "../session.ts";
 import { draftOf, type Draft } from "./draft.ts";

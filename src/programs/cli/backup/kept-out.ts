@@ -19,7 +19,7 @@ import { JournalWriter } from "../../../core/bolt/journal-writer.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import type { SavedState, Write } from "../../../core/protocol/durable.ts";
 import { savedPages } from "../../../core/protocol/removals.ts";
-import { RemovalLog } from "../../../core/rooms/envoys/removals/removal-log.ts";
+import { RemovalLog } from "../../../core/rooms/fleet/envoys/removals/removal-log.ts";
 import { filesNamedBy, keptRemovals } from "../../../adapters/backup/kept-removals.ts";
 import { failedWrite } from "../../../core/rooms/storage.ts";
 import type { BoltId } from "../../../core/kernel/id.ts";

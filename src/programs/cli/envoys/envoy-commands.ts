@@ -18,7 +18,7 @@ import type { VerbInput } from "../../admin-api/verbs.ts";
 import { envoyWords } from "../../admin-api/words.ts";
 import { attachList, attachShow, missingIn, unanswered, withExample, wideOnly } from "../actions.ts";
 import type { FleetKey } from "../../../core/fleet-model/fleet-row.ts";
-import { encodeEnvoyCursor } from "../../../core/rooms/query/cursors.ts";
+import { encodeEnvoyCursor } from "../../../core/rooms/fleet/query/cursors.ts";
 import { comparePositions, positionOf } from "../../../core/protocol/envoy-order.ts";
 import { envoyPageMax, type EnvoySort } from "../../../core/protocol/envoys.ts";
 import { cutList, limitOf, noteMoreRows, readPages, type PagedList, type Pages } from "../pages.ts";

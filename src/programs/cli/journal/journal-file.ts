@@ -24,7 +24,7 @@ import {
   type JournalHead,
   type JournalRecord,
 } from "../../../core/protocol/journal.ts";
-import { damaged } from "../../../core/rooms/journal/listing.ts";
+import { damaged } from "../../../core/rooms/spanner/journal/listing.ts";
 import { nameIn } from "../../../core/roster/names.ts";
 import { Roster } from "../../../core/roster/roster.ts";
 import { entryJson, type VerdictJson } from "../../admin-api/verbs/journal.ts";

@@ -5,7 +5,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
-import { standingIn } from "../../../core/rooms/membership/own-phase.ts";
+import { standingIn } from "../../../core/rooms/spanner/membership/own-phase.ts";
 import { boltIdOf, type BoltId } from "../../../core/kernel/id.ts";
 import type { RefusalCode } from "../../../core/kernel/refusal.ts";
 import { Roster } from "../../../core/roster/roster.ts";

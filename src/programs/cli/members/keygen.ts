@@ -10,7 +10,7 @@ import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
 import { publicKeyText } from "../../../adapters/license/license-work.ts";
 import { makeFolder, removeFile, saveFile, secretFileMode, secretFolderMode } from "../../../adapters/os/files.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
-import { authoritySecretText } from "../../../core/rooms/license/authority.ts";
+import { authoritySecretText } from "../../../core/rooms/fleet/license/authority.ts";
 import { attach, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { badUsage, type Session } from "../session.ts";

@@ -23,7 +23,7 @@ import { countText } from "../../../adapters/wording/amount-text.ts";
 import { warningText, type Problem } from "../../../adapters/yaml/problem.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { wallText } from "../../../core/kernel/time.ts";
-import type { License } from "../../../core/rooms/license/terms.ts";
+import type { License } from "../../../core/rooms/fleet/license/terms.ts";
 import { claimTexts, claimedNamesOf, isSameNames, restPattern, type ClaimedNames } from "../../../core/roster/rest.ts";
 import { attachMutation, showOutcome, withExample, type DryRunFields, type MutationOptions } from "../actions.ts";
 import type { CliHost } from "../host.ts";

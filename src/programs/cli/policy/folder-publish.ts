@@ -11,7 +11,7 @@ import { encodePolicy } from "../../../core/policy/codec.ts";
 import { filesOf } from "../../../core/policy/file-source.ts";
 import type { Policy } from "../../../core/policy/policy.ts";
 import type { FileSource } from "../../../core/policy/resource.ts";
-import { sourceChanged } from "../../../core/rooms/policy/refusals.ts";
+import { sourceChanged } from "../../../core/rooms/policy/policy/refusals.ts";
 import { toHex } from "../../../core/kernel/hex.ts";
 import { readOwnStacks } from "../authors/live.ts";
 import { refusalIn, type Session } from "../session.ts";

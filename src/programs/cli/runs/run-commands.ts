@@ -9,7 +9,7 @@ import { envoyWords } from "../../admin-api/words.ts";
 import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { compareText } from "../../../core/kernel/collections.ts";
 import type { RunPosition } from "../../../core/fleet-model/run.ts";
-import { encodeRunCursor } from "../../../core/rooms/query/cursors.ts";
+import { encodeRunCursor } from "../../../core/rooms/fleet/query/cursors.ts";
 import { runPageMax } from "../../../core/protocol/durable.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { hasTrait } from "../../../core/kernel/errors/catalog.ts";
 import type { SavedState } from "../../../core/protocol/durable.ts";
-import { hasInheritedPatterns } from "../../../core/rooms/membership/claim.ts";
+import { hasInheritedPatterns } from "../../../core/rooms/spanner/membership/claim.ts";
 import { pairId } from "../../../core/roster/pairs.ts";
 import { claimOf, claimTexts } from "../../../core/roster/rest.ts";
 import { Roster } from "../../../core/roster/roster.ts";

@@ -12,7 +12,7 @@ import { envoyValues } from "../../../../src/core/policy/fill.ts";
 import { leavingOf, mayLeave } from "../../../../src/core/policy/leaving.ts";
 import { LivePolicy } from "../../../../src/core/policy/live.ts";
 import { resourceId } from "../../../../src/core/policy/resource.ts";
-import { leftOutReport } from "../../../../src/core/rooms/policy/dry-run-left-out.ts";
+import { leftOutReport } from "../../../../src/core/rooms/policy/policy/dry-run-left-out.ts";
 import { fillCatalog } from "../../../../src/programs/agent/apply-values.ts";
 import { a, applyIn } from "../../../support/apply-catalog.ts";
 import { remarksOnResources, sentTo, served, type Texts } from "../../../support/stacks-texts.ts";

@@ -3,7 +3,7 @@ import type { NetworkInterfaceInfo } from "node:os";
 import { join } from "node:path";
 import { mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { machineFingerprint } from "../../../../src/core/rooms/license/machine.ts";
+import { machineFingerprint } from "../../../../src/core/rooms/fleet/license/machine.ts";
 import { issueCa } from "../../../../src/adapters/crypto/certificate.ts";
 import { createTlsKey } from "../../../../src/adapters/crypto/tls-key.ts";
 import {

@@ -10,7 +10,7 @@ import {
   type PartRequest,
 } from "../../../../src/core/agent/downloads.ts";
 import { fileLimits } from "../../../../src/core/policy/file-source.ts";
-import { sourcesBusy, sourceUnavailable } from "../../../../src/core/rooms/policy/refusals.ts";
+import { sourcesBusy, sourceUnavailable } from "../../../../src/core/rooms/policy/policy/refusals.ts";
 import { digestOf, testFile, type TestFile } from "../../../support/file-sources.ts";
 
 const parts = 40;

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { firstPlacement } from "../../../../src/core/fleet-model/placement.ts";
 import { required } from "../../../../src/core/kernel/assert.ts";
 import { ofMs } from "../../../../src/core/kernel/time.ts";
-import { spreadOf } from "../../../../src/core/rooms/envoys/check-in/replies.ts";
+import { spreadOf } from "../../../../src/core/rooms/fleet/envoys/check-in/replies.ts";
 import { AgentHarness, bolt, east, intervalMs, savedAt, servedAgent } from "../../../support/agent-harness.ts";
 
 /** An agent that has applied policy 1, is started again, and has asked nobody yet. */

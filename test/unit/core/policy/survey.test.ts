@@ -11,10 +11,10 @@ import { decodePolicy } from "../../../../src/core/policy/codec.ts";
 import { LivePolicy } from "../../../../src/core/policy/live.ts";
 import { defaultPlan, type WaveMachines } from "../../../../src/core/policy/plan.ts";
 import type { Policy } from "../../../../src/core/policy/policy.ts";
-import { survey } from "../../../../src/core/rooms/policy/staging.ts";
-import type { Survey } from "../../../../src/core/rooms/policy/state.ts";
+import { survey } from "../../../../src/core/rooms/policy/policy/staging.ts";
+import type { Survey } from "../../../../src/core/rooms/policy/policy/state.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
-import { noEarlierRollouts } from "../../../../src/core/rooms/policy/canary-ranks.ts";
+import { noEarlierRollouts } from "../../../../src/core/rooms/policy/policy/canary-ranks.ts";
 
 const line = (match: string, variables = "", crates = "web"): string =>
   `- {match: "${match}", crates: [${crates}], variables: {${variables}}}`;

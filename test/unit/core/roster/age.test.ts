@@ -1,9 +1,9 @@
 /** What a long history costs, counted in rows that are looked up, and what happens at the limits on rows. */
 import { expect, onTestFinished, test } from "vitest";
 import type { BoltId, RowId } from "../../../../src/core/kernel/id.ts";
-import { presentationOf } from "../../../../src/core/rooms/gossip/exchange.ts";
-import { gossipLimits } from "../../../../src/core/rooms/gossip/state.ts";
-import { admittedPage, joinPagesMax } from "../../../../src/core/rooms/membership/answers.ts";
+import { presentationOf } from "../../../../src/core/rooms/spanner/gossip/exchange.ts";
+import { gossipLimits } from "../../../../src/core/rooms/spanner/gossip/state.ts";
+import { admittedPage, joinPagesMax } from "../../../../src/core/rooms/spanner/membership/answers.ts";
 import { rowBytes } from "../../../../src/core/roster/exchange.ts";
 import { Roster } from "../../../../src/core/roster/roster.ts";
 import { RowIndex } from "../../../../src/core/roster/row-index.ts";

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { signDraft } from "../../../../src/core/driver/drafts.ts";
 import { Malformed } from "../../../../src/core/kernel/bytes.ts";
 import { decodeReport, encodeReport, type Report } from "../../../../src/core/protocol/rollout-reports.ts";
-import { madeUpId } from "../../../../src/core/rooms/rollout-acts.ts";
+import { madeUpId } from "../../../../src/core/rooms/policy/rollout-acts.ts";
 import { shortKey } from "../../../../src/core/roster/rollout-rows.ts";
 import { decodeFrame, encodeFrame } from "../../../../src/core/wire/frames.ts";
 import { hostOf } from "../../../support/harness-agents.ts";

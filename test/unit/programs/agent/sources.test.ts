@@ -7,7 +7,7 @@ import { readOrThrow } from "../../../../src/core/kernel/bytes.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import { fileLimits } from "../../../../src/core/policy/file-source.ts";
 import type { FileResource } from "../../../../src/core/policy/resource.ts";
-import { sourceUnavailable } from "../../../../src/core/rooms/policy/refusals.ts";
+import { sourceUnavailable } from "../../../../src/core/rooms/policy/policy/refusals.ts";
 import { decodeAgentRequest, encodeAgentReply } from "../../../../src/core/wire/agent-frames.ts";
 import { BoltDownloads } from "../../../../src/programs/agent/download.ts";
 import type { Download } from "../../../../src/programs/agent/resources/files/source-cache.ts";

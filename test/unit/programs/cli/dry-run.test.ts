@@ -6,9 +6,9 @@ import { parse } from "yaml";
 import type { EnvoyId } from "../../../../src/core/kernel/id.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import { outputFormats } from "../../../../src/adapters/terminal/output-formats.ts";
-import { machineFingerprint } from "../../../../src/core/rooms/license/machine.ts";
+import { machineFingerprint } from "../../../../src/core/rooms/fleet/license/machine.ts";
 import { lockDataDir } from "../../../../src/adapters/os/lockfile.ts";
-import { authoritySecretText, authorityText } from "../../../../src/core/rooms/license/authority.ts";
+import { authoritySecretText, authorityText } from "../../../../src/core/rooms/fleet/license/authority.ts";
 import { gatherFingerprint } from "../../../../src/adapters/license/fingerprint.ts";
 import { commandsOf } from "../../../support/command-tree.ts";
 import {

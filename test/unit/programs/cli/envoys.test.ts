@@ -14,7 +14,7 @@ import type { RunReport } from "../../../../src/core/protocol/runs.ts";
 import type { EnvoyReport, EnvoySource } from "../../../../src/core/protocol/envoys.ts";
 import { signEnrollmentToken } from "../../../../src/core/wire/statements.ts";
 import { encodeToken } from "../../../../src/core/wire/token-text.ts";
-import { decodeEnvoyCursor } from "../../../../src/core/rooms/query/cursors.ts";
+import { decodeEnvoyCursor } from "../../../../src/core/rooms/fleet/query/cursors.ts";
 import { HarnessApi } from "../../../support/harness-api.ts";
 import { Harness } from "../../../support/harness.ts";
 import {

@@ -7,7 +7,7 @@ import { encodePolicy } from "../../../../src/core/policy/codec.ts";
 import { policyDigest } from "../../../../src/core/policy/live.ts";
 import { authorNeeded } from "../../../../src/core/protocol/policy.ts";
 import type { RolloutStatus } from "../../../../src/core/protocol/rollouts.ts";
-import { baseLoading } from "../../../../src/core/rooms/policy/refusals.ts";
+import { baseLoading } from "../../../../src/core/rooms/policy/policy/refusals.ts";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
 import { verbs } from "../../../../src/programs/admin-api/verbs.ts";
 import { readOwnStacks } from "../../../../src/programs/cli/authors/live.ts";

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readServerConfig } from "../../../../src/adapters/config/server-config.ts";
 import { createEd25519 } from "../../../../src/adapters/crypto/ed25519.ts";
-import { authorityText } from "../../../../src/core/rooms/license/authority.ts";
-import { parseLicense } from "../../../../src/core/rooms/license/terms.ts";
-import type { MachineFingerprint } from "../../../../src/core/rooms/license/machine.ts";
+import { authorityText } from "../../../../src/core/rooms/fleet/license/authority.ts";
+import { parseLicense } from "../../../../src/core/rooms/fleet/license/terms.ts";
+import type { MachineFingerprint } from "../../../../src/core/rooms/fleet/license/machine.ts";
 import {
   followLicense,
   activeLicenseOf,

@@ -13,8 +13,8 @@ import {
 import type { ChangePreview, PreviewedToken, UsableToken } from "../../../protocol/server-changes.ts";
 import { boltNamed, nameOf } from "../../../roster/names.ts";
 import type { World } from "../../context.ts";
-import { endpointsOf } from "../../envoys/check-in/endpoints.ts";
-import { isForOccasion } from "../../envoys/enrollment/lasting-tokens.ts";
+import { endpointsOf } from "../../fleet/envoys/check-in/endpoints.ts";
+import { isForOccasion } from "../../fleet/envoys/enrollment/lasting-tokens.ts";
 import { livingBolts, type Remaining } from "./stranded-machines.ts";
 
 /** The tokens that this bolt knows, corrected and completed by what all bolts have listed. */

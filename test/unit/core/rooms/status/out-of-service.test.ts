@@ -1,6 +1,6 @@
 /** What operators read of a bolt that is drained, or dead. */
 import { expect, test } from "vitest";
-import { noOwner } from "../../../../../src/core/rooms/envoys/refusals.ts";
+import { noOwner } from "../../../../../src/core/rooms/fleet/envoys/refusals.ts";
 import { required } from "../../../../../src/core/kernel/assert.ts";
 import type { Hostname } from "../../../../../src/core/pattern/hostname.ts";
 import { statusListing, statusText } from "../../../../../src/adapters/terminal/status-listing.ts";

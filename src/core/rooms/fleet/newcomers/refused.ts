@@ -1,0 +1,131 @@
+/**
+ * The enrollments that this bolt has refused lately, one entry for each hostname, in memory alone (EN-120).
+ *
+ *   (none) --told to wait--> waiting --told so again after two minutes--> shown
+ *   (none), waiting --refused--> shown
+ *   waiting, shown --gets in, or does not ask for a quarter of an hour--> (none)
+ */
+import type { AgentRequest } from "../../../fleet-model/agent.ts";
+import { enrollmentTokenId } from "../../../fleet-model/statement.ts";
+import { append, compareText } from "../../../kernel/collections.ts";
+import type { EnvoyId } from "../../../kernel/id.ts";
+import type { Refusal } from "../../../kernel/refusal.ts";
+import { ofMs, type Micros } from "../../../kernel/time.ts";
+import { hostnameLimit, isHostname } from "../../../pattern/hostname.ts";
+import { newcomerLimits, type RefusedEnrollment } from "../../../protocol/newcomers.ts";
+import { hasDeparted } from "../../../roster/view.ts";
+import type { World } from "../../context.ts";
+
+export interface Attempt extends Pick<RefusedEnrollment, "hostname" | "address"> {
+  readonly envoy: EnvoyId;
+  /** Its token or, since a stolen bolt can sign any number of them, the issuer if that is out of the spanner. */
+  readonly source: string;
+}
+
+interface Entry extends Pick<Attempt, "envoy" | "source"> {
+  readonly refused: RefusedEnrollment;
+  readonly isShown: boolean;
+  readonly firstAt: Micros;
+  readonly lastAt: Micros;
+}
+
+/** By hostname; the one that asked longest ago comes first. */
+export type RefusedEntries = Map<string, Entry>;
+
+const waitShownAfter = ofMs(120_000);
+/** Three times the longest pause of an agent that keeps trying. */
+const keptFor = ofMs(900_000);
+
+/** Null for a rename, and for a stranger: anybody can sign a token that no bolt of this spanner has made. */
+export function attemptOf(
+  { envoy, address }: Pick<Attempt, "envoy" | "address">,
+  { hostname, token, renames }: Extract<AgentRequest, { type: "enroll" }>,
+  { roster }: Pick<World, "roster">,
+): Attempt | null {
+  const view = roster.view();
+  const { issuer } = token.message;
+  if (renames !== undefined || !view.byId.has(issuer)) return null;
+  return {
+    envoy,
+    hostname: plainText(hostname, hostnameLimit).toLowerCase(),
+    address: address === null ? null : plainText(address, newcomerLimits.addressCharacters),
+    source: hasDeparted(view, issuer) ? issuer : enrollmentTokenId(token),
+  };
+}
+
+function plainText(text: string, most: number = newcomerLimits.textCharacters): string {
+  return text.slice(0, most).replace(/[^ -~]/gu, "?");
+}
+
+/** Counts an attempt that was turned away. Returns its entry if that is news: shown now, or with another cause. */
+export function keepRefusal(
+  entries: RefusedEntries,
+  { envoy, hostname, address, source }: Attempt,
+  { type, refusal }: { readonly type: "wait" | "refused"; readonly refusal: Refusal },
+  { now, wallMs }: Pick<World, "now" | "wallMs">,
+): RefusedEnrollment | null {
+  const { code, message, next } = refusal;
+  const before = entries.get(hostname);
+  if (code === "BUSY" || (before === undefined && !makeRoom(entries, source))) return null;
+  const firstAt = before?.firstAt ?? now;
+  const isShown = type === "refused" || before?.isShown === true || now - firstAt >= waitShownAfter;
+  const refused: RefusedEnrollment = {
+    hostname,
+    code,
+    message: plainText(message),
+    next: next === undefined ? null : plainText(next),
+    address,
+    attempts: (before?.refused.attempts ?? 0) + 1,
+    firstMs: before?.refused.firstMs ?? Math.round(wallMs),
+    lastMs: Math.round(wallMs),
+  };
+  entries.delete(hostname);
+  entries.set(hostname, { envoy, source, refused, isShown, firstAt, lastAt: now });
+  return isShown && (before?.isShown !== true || before.refused.code !== code) ? refused : null;
+}
+
+/**
+ * In a full list only a source with more than its share gives way. So one token cannot push out the entries of others,
+ * and the machines of a large group do not push each other out before their wait has lasted.
+ */
+function makeRoom(entries: RefusedEntries, source: string): boolean {
+  if (entries.size < newcomerLimits.refused) return true;
+  const bySource = new Map<string, string[]>();
+  for (const [hostname, entry] of entries) append(bySource, entry.source, hostname);
+  const most = [...bySource.values()].reduce((a, b) => (b.length > a.length ? b : a));
+  return most.length > (bySource.get(source)?.length ?? 0) + 1 && entries.delete(most[0] ?? "");
+}
+
+/** The machine has got in, perhaps with a new key or under another name. */
+export function forgetAdmitted(entries: RefusedEntries, { envoy, hostname }: Attempt): void {
+  for (const [name, entry] of entries) if (name === hostname || entry.envoy === envoy) entries.delete(name);
+}
+
+/** Forgets the machines that have stopped asking, and those that have got in through another bolt. */
+export function forgetSettled(entries: RefusedEntries, world: World): void {
+  const fleets = entries.size === 0 ? [] : world.machines.fleets().map(({ tree }) => tree);
+  for (const [hostname, { envoy, lastAt }] of entries) {
+    const isIn = isHostname(hostname) && fleets.some((one) => one?.get({ envoy, hostname })?.reachability === "online");
+    if (isIn || world.now - lastAt >= keptFor) entries.delete(hostname);
+  }
+}
+
+export function shownOf(entries: RefusedEntries): RefusedEnrollment[] {
+  return [...entries.values()].flatMap(({ refused, isShown }) => (isShown ? refused : []));
+}
+
+/** Makes one list of those of several bolts, the latest first. Each bolt and cause gets its turn if not all fit. */
+export function mergeRefused(lists: readonly (readonly RefusedEnrollment[])[]): RefusedEnrollment[] {
+  const ranked = lists.flatMap((list) =>
+    list.map((one, at) => ({ one, turn: list.slice(0, at).filter(({ code }) => code === one.code).length })),
+  );
+  const merged = new Map<string, RefusedEnrollment>();
+  for (const { one } of ranked.sort((a, b) => a.turn - b.turn)) {
+    const other = merged.get(one.hostname);
+    if (other !== undefined) {
+      const sums = { attempts: one.attempts + other.attempts, firstMs: Math.min(one.firstMs, other.firstMs) };
+      merged.set(one.hostname, { ...(one.lastMs > other.lastMs ? one : other), ...sums });
+    } else if (merged.size < newcomerLimits.refused) merged.set(one.hostname, one);
+  }
+  return [...merged.values()].sort((a, b) => b.lastMs - a.lastMs || compareText(a.hostname, b.hostname));
+}
