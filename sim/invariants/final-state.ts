@@ -62,7 +62,7 @@ export function strandedFindings(bolt: Bolt, { rooms }: ReturnType<Bolt["image"]
   };
   return Object.entries(underWay).flatMap(([room, work]) =>
     Object.entries<readonly unknown[]>(work).flatMap(([what, parts]): Finding[] =>
-      parts.some(isSet) ? [["I24", `has ${what} under way that nothing will end (src/core/rooms/${room})`]] : [],
+      parts.some(isSet) ? [["I24", `has ${what} under way that nothing will end (the room ${room})`]] : [],
     ),
   );
 }

@@ -35,7 +35,7 @@ interface Candidate {
 }
 
 /** The folders in which a name is looked up, in this order. */
-const homes = [".", "src/core/rooms", "src/core"];
+const homes = [".", ...["/spanner", "/fleet", "/policy", ""].map((part) => `src/core/rooms${part}`), "src/core"];
 
 /** The written sources in a folder or file, such as `gossip` or `src/core/roster/walk.ts`. Empty if there are none. */
 export function sourcesAt(root: string, name: string): string[] {

@@ -25,7 +25,7 @@ export function waitFields(bolt: Bolt, world: SimWorld): Record<string, string> 
   for (const on of new Set(operations.map((one) => one.on))) {
     const purposes = operations
       .filter((one) => one.on === on && !isExchange(one))
-      .map(({ room, continuation }) => `${continuation.type} (src/core/rooms/${room})`);
+      .map(({ room, continuation }) => `${continuation.type} (the room ${room})`);
     fields[`${prefix}its ${on}`] = [...new Set(purposes)].join(", ");
   }
   return fields;

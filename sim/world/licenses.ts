@@ -9,7 +9,11 @@ import {
   parseAuthority,
   parseAuthoritySecret,
 } from "../../src/core/rooms/fleet/license/authority.ts";
-import { checkLicense, licenseInForce, type LicenseInForce } from "../../src/core/rooms/fleet/license/license-checks.ts";
+import {
+  checkLicense,
+  licenseInForce,
+  type LicenseInForce,
+} from "../../src/core/rooms/fleet/license/license-checks.ts";
 import {
   findMachineFingerprint,
   machineFingerprint,

@@ -17,7 +17,7 @@ test("TI-1 an import that climbs is found, with file, line and target", () => {
 });
 
 test.each([
-  ["folders on one rung", "src/core/rooms/gossip/a.ts", "../envoys/b.ts", "one rung"],
+  ["folders on one rung", "src/core/rooms/spanner/gossip/a.ts", "../journal/b.ts", "one rung"],
   ["two transports", "transports/grpc/a.ts", "../udp-multicast/b.ts", "one rung"],
   ["server and sim/real", "src/programs/server/a.ts", "../../../sim/real/b.ts", "stands above"],
   ["src and sim", "src/programs/admin-api/a.ts", "../../../sim/loop/loop.ts", "nothing in src imports sim"],

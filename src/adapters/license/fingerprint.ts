@@ -7,7 +7,11 @@ import { readFileSync, readdirSync, realpathSync } from "node:fs";
 import { networkInterfaces, type NetworkInterfaceInfo } from "node:os";
 import { basename, join } from "node:path";
 import { compareText } from "../../core/kernel/collections.ts";
-import { machineFingerprint, type MachineFingerprint, type MachineParts } from "../../core/rooms/fleet/license/machine.ts";
+import {
+  machineFingerprint,
+  type MachineFingerprint,
+  type MachineParts,
+} from "../../core/rooms/fleet/license/machine.ts";
 import { loadText } from "../os/files.ts";
 import { Refused } from "../os/refused.ts";
 import { pinOf } from "../crypto/pin.ts";

@@ -5,13 +5,15 @@
  */
 import { required } from "../kernel/assert.ts";
 import type { Refusal } from "../kernel/refusal.ts";
-import type { Continuations, RoomEvent, RoomContext, Tagged } from "../rooms/context.ts";
+import type { Continuations, Tagged } from "../rooms/context.ts";
 import type { Handlers } from "../rooms/room.ts";
+import type { PolicyEvent } from "../rooms/policy/events.ts";
+import type { PolicyRoomContext } from "../rooms/policy/world.ts";
 import type { Input } from "./machine.ts";
 
 /** The tables of any room. The types can be this loose because a continuation only returns to the room that made it. */
 export type AnyHandlers = { readonly [Name in keyof Required<AllHandlers>]: AllHandlers[Name] | undefined };
-type AllHandlers = Handlers<Required<Continuations>>;
+type AllHandlers = Handlers<Required<Continuations>, PolicyEvent>;
 
 /**
  * Gives the handlers of every room the same fields in the same order. Every input looks into the tables of several
@@ -65,8 +67,8 @@ export function resume<Rest extends unknown[]>(
   required(handlerOf(table, continuation), "a continuation has no handler")(continuation, ...outcome);
 }
 
-export function dispatchEvent({ events, afterEach }: AnyHandlers, event: RoomEvent): void {
-  const handler = handlerOf<RoomEvent, [], void>(events, event);
+export function dispatchEvent({ events, afterEach }: AnyHandlers, event: PolicyEvent): void {
+  const handler = handlerOf<PolicyEvent, [], void>(events, event);
   if (handler === undefined) return;
   handler(event);
   afterEach?.();
@@ -78,7 +80,7 @@ const notAMember: Refusal = { code: "NOT_A_MEMBER", message: "Only members of th
 export function offerRequest(
   handlers: AnyHandlers,
   { call, request, from, timeout }: Extract<Input, { type: "request" }>,
-  ctx: Pick<RoomContext<Continuations>, "world" | "refuse">,
+  ctx: Pick<PolicyRoomContext<Continuations>, "world" | "refuse">,
 ): boolean {
   if ("admin" in request) {
     const handler = from.type === "admin" ? handlerOf(handlers.admin, request.admin) : undefined;

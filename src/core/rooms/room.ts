@@ -10,7 +10,7 @@ import type { AdminRequest } from "../protocol/admin.ts";
 import type { LoadPage, Signed, StoreFailure } from "../protocol/durable.ts";
 import type { FileOutcome } from "../protocol/files.ts";
 import type { PeerRequest } from "../protocol/peer.ts";
-import type { CallId, CallOutcome, ContinuationOf, Continuations, RoomEvent, RoomContext, Tagged } from "./context.ts";
+import type { CallId, CallOutcome, ContinuationOf, Continuations, RoomContext, Tagged, World } from "./context.ts";
 import type { MemberReply } from "./gather.ts";
 
 /** The caller: a bolt, named by its stream, or an anonymous client. */
@@ -35,12 +35,12 @@ export interface RequestHandlers {
   readonly peer?: Partial<Table<PeerRequest, [call: CallId, from: PeerCaller, timeout: Micros]>>;
 }
 
-export interface EventHandlers {
+export interface EventHandlers<Event extends Tagged> {
   readonly start?: () => void;
   readonly stop?: () => void;
   /** The room's deadline has come. */
   readonly due?: () => void;
-  readonly events?: Partial<Table<RoomEvent, []>>;
+  readonly events?: Partial<Table<Event, []>>;
   /** Runs after each request, outcome and event that the room handled. */
   readonly afterEach?: () => void;
 }
@@ -73,8 +73,9 @@ type IfUsed<Own extends Continuations, Operation extends keyof Continuations> = 
   ? OutcomeHandlers<Own>[Operation]
   : object;
 
-export type Handlers<Own extends Continuations> = RequestHandlers &
-  EventHandlers &
+/** `Event` is the events of the room's part. */
+export type Handlers<Own extends Continuations, Event extends Tagged> = RequestHandlers &
+  EventHandlers<Event> &
   IfUsed<Own, "store"> &
   IfUsed<Own, "call"> &
   IfUsed<Own, "load"> &
@@ -87,7 +88,7 @@ export type Handlers<Own extends Continuations> = RequestHandlers &
 /** One room of a bolt. All its state is plain data, which `image` returns. */
 export interface Room<Own extends Continuations, State> {
   /** Called once. The context stays valid for as long as the bolt lives. */
-  handlers(ctx: RoomContext<Own>): Handlers<Own>;
+  handlers(ctx: RoomContext<Own, World, never>): Handlers<Own, never>;
   /** A room with this method must be listed in `Rooms.deadline` and `Rooms.onDue`. */
   deadline?(): Deadline | undefined;
   image(): State;

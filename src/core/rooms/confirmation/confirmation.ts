@@ -18,6 +18,7 @@ import type { CarriedOut } from "../confirming.ts";
 import type { CallOutcome, World } from "../context.ts";
 import { isMemberKey, keepersOf } from "../spanner/keepers.ts";
 import type { Handlers, Room } from "../room.ts";
+import type { PolicyEvent } from "../policy/events.ts";
 import { answerWith, notAtStandby } from "./answers.ts";
 import { callTimeout, nextRound, pauseAfter, takePartAsked, takeReply } from "./rounds.ts";
 import type {
@@ -46,7 +47,7 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
     this.#state = clonePlain(state);
   }
 
-  handlers(ctx: ConfirmationContext): Handlers<ConfirmationContinuations> {
+  handlers(ctx: ConfirmationContext): Handlers<ConfirmationContinuations, PolicyEvent> {
     const { waits } = this.#state;
     const awaitLinks = (): void => void (this.#state.dialingUntilMs = toMs(ctx.world.now) + dialingMs);
     return {

@@ -5,7 +5,8 @@ import type { FileSource } from "../../policy/resource.ts";
 import type { Unheard } from "../../protocol/confirmation.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
 import type { CarriedOut } from "../confirming.ts";
-import type { CallId, RoomContext } from "../context.ts";
+import type { CallId } from "../context.ts";
+import type { PolicyRoomContext } from "../policy/world.ts";
 
 /** Why the last round has not shown that a member has the order. */
 export interface Setback extends Pick<Unheard, "why" | "detail"> {
@@ -65,4 +66,4 @@ export interface ConfirmationContinuations {
   readonly call: Question;
 }
 
-export type ConfirmationContext = RoomContext<ConfirmationContinuations>;
+export type ConfirmationContext = PolicyRoomContext<ConfirmationContinuations>;

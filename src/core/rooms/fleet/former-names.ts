@@ -5,7 +5,7 @@
 import type { FleetKey, FleetRow } from "../../fleet-model/fleet-row.ts";
 import { compareHeights } from "../../fleet-model/placement.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import type { World } from "../context.ts";
+import type { FleetWorld } from "./world.ts";
 
 type Placed = FleetKey & Pick<FleetRow, "fence" | "generation">;
 
@@ -13,7 +13,7 @@ type Placed = FleetKey & Pick<FleetRow, "fence" | "generation">;
  * Whether `text` is the hostname of this row or record, and a fleet or a move has the envoy under another one by a
  * higher placement.
  */
-export function isFormerName(text: string, found: Placed, world: World): boolean {
+export function isFormerName(text: string, found: Placed, world: FleetWorld): boolean {
   const { envoy, hostname } = found;
   if (hostname !== text.toLowerCase()) return false;
   const row = world.machines.rowOf(envoy)?.row;
@@ -21,6 +21,6 @@ export function isFormerName(text: string, found: Placed, world: World): boolean
 }
 
 /** The same for a row in the fleet of that bolt. One that can be reached takes such rows out itself. */
-export function isFormerRow(text: string, row: Placed, bolt: BoltId, world: World): boolean {
+export function isFormerRow(text: string, row: Placed, bolt: BoltId, world: FleetWorld): boolean {
   return bolt !== world.self && !world.links.has(bolt) && isFormerName(text, row, world);
 }

@@ -12,7 +12,7 @@ import type { World } from "../context.ts";
 import type { PolicyWorld } from "./world.ts";
 
 /** Whether half of all machines or more belong to bolts that this one cannot reach, and that are not declared dead. */
-export function isCutOff(world: World, beaconOf: (bolt: BoltId) => SignedBeacon | null): boolean {
+export function isCutOff(world: PolicyWorld, beaconOf: (bolt: BoltId) => SignedBeacon | null): boolean {
   const unreached = unreachedBolts(world);
   if (unreached.length === 0) return false;
   const view = world.roster.view();

@@ -151,12 +151,12 @@ function replacesUnnamed(version: RowId, { roster }: World): boolean {
 }
 
 /** Whether a number is above those of all versions here, and could be true. */
-export function isNumberAhead(version: number, world: World): boolean {
+export function isNumberAhead(version: number, world: PolicyWorld): boolean {
   const highest = highestNumber(world);
   return version > highest && version <= highest + leadMax;
 }
 
-function highestNumber({ policy, roster }: World): number {
+function highestNumber({ policy, roster }: PolicyWorld): number {
   return roster.view().policies.reduce((most, one) => Math.max(most, one.version), policy?.version ?? 0);
 }
 
@@ -175,7 +175,7 @@ function standsAbove(version: RowId, { row, author, awareBelow }: Publication, w
 }
 
 /** Whether a bolt counts as dead, and the served version was published before that was known. */
-export function isUnsettledTakeover({ roster, policy, self }: World): boolean {
+export function isUnsettledTakeover({ roster, policy, self }: PolicyWorld): boolean {
   const view = roster.view();
   const row = policy?.row ?? null;
   const named = row === null ? [] : (prefaceOf(roster.index, row)?.fenced ?? []);

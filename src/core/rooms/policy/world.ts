@@ -1,15 +1,16 @@
 /**
- * What the rooms policy, rollouts, pauses and delivery read of each other. They need each other in a circle, so
- * no constructor could pass them. Restore and status read these views too; the spanner and the fleet cannot (TI-28),
- * except that the constructor of `query` is handed the pauses, which lists of machines show.
+ * What the rooms of the policy (policy, rollouts, pauses, delivery, upgrades) may read. They need each other in a
+ * circle, so no constructor could pass their views. Restore, status and confirmation read these too.
  */
-import type { BaseLack, RecordedAct, VersionFor } from "../../fleet-model/rollout.ts";
+import type { BaseLack, RecordedAct, ServedRollout, VersionFor } from "../../fleet-model/rollout.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { LivePolicy } from "../../policy/live.ts";
 import type { ListedFleet } from "../../protocol/machines.ts";
 import type { FrozenLack, PausesView } from "../../protocol/pauses.ts";
 import type { HeldVersion } from "../../protocol/policy.ts";
-import type { Continuations, RoomContext, World } from "../context.ts";
+import type { Continuations, RoomContext } from "../context.ts";
+import type { FleetWorld } from "../fleet/world.ts";
+import type { PolicyEvent } from "./events.ts";
 
 /** What is ahead of the version that a bolt serves. */
 export interface Ahead {
@@ -20,6 +21,10 @@ export interface Ahead {
 }
 
 export interface PolicyViews {
+  /** The policy for this bolt's agents; null before the first one. In a rollout it is the candidate. */
+  readonly policy: LivePolicy | null;
+  /** Null unless that policy goes out in waves, and has not finished. */
+  readonly rollout: ServedRollout | null;
   /** The freezes and holds of this moment. */
   pauses(): PausesView;
   /** The version that a freeze names by this digest, or why this bolt cannot give it. */
@@ -47,8 +52,5 @@ export interface PolicyViews {
   isBarred(tree: string): boolean;
 }
 
-export interface PolicyWorld extends World, PolicyViews {}
-
-export interface PolicyRoomContext<Own extends Continuations> extends RoomContext<Own> {
-  readonly world: PolicyWorld;
-}
+export interface PolicyWorld extends Omit<FleetWorld, "pauses">, PolicyViews {}
+export type PolicyRoomContext<Own extends Continuations> = RoomContext<Own, PolicyWorld, PolicyEvent>;

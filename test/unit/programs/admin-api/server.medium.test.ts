@@ -421,6 +421,6 @@ test("AM-11 AM-1 the script of bootstrap is open to all, names pin and hash, and
 
 test("a page of removals that is invalid gets a journal entry, although a valid one has only those of its machines", async () => {
   const { client, journaled } = await serve(() => ({ type: "journal-recorded" }));
-  expect(await client().ask("envoys-remove", { envoys: "all" })).toMatchObject({ answer: "refused" });
+  expect(await client().ask("envoys-remove", { envoys: ["all"] })).toMatchObject({ answer: "refused" });
   expect(JSON.stringify(journaled)).toMatch(/envoys-remove.*REQUEST_INVALID/u);
 });

@@ -17,7 +17,7 @@ import type { Counters } from "../../../protocol/fleet.ts";
 import type { GroupReport, IssuedEnrollmentToken, TokenNote } from "../../../protocol/enrollment-tokens.ts";
 import type { UsableToken } from "../../../protocol/server-changes.ts";
 import { followKeepers, tellNewToken, tellTokens } from "./enrollment/kept-tokens.ts";
-import type { CallId, WaitsView, World } from "../../context.ts";
+import type { CallId, World } from "../../context.ts";
 import type { Room, Handlers, OutcomeHandlers } from "../../room.ts";
 import { failedLaterWrite, failedWrite } from "../../storage.ts";
 import { checkIn, serveRecorded, storeAllPresence, storePresence } from "./check-in/check-in.ts";
@@ -80,6 +80,8 @@ import type { EphemeralReport } from "../../../protocol/ephemeral.ts";
 import { listOverdue, noteAbsent, startAbsent } from "./records/absent.ts";
 import { imageOf, roomOf } from "./image.ts";
 import type { ReportedFleetOf } from "../../../protocol/machines.ts";
+import type { FleetEvent } from "../events.ts";
+import type { WaitsView, FleetWorld } from "../world.ts";
 
 /** The status names at most this many of the agents that wait for an operator to admit them. */
 const unconfirmedNamed = 3;
@@ -152,7 +154,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   }
 
   /** The machines for which the drain of this bolt still waits; undefined without a drain. */
-  awaitedByDrain(world: World): number | undefined {
+  awaitedByDrain(world: FleetWorld): number | undefined {
     return this.#room.moves.drain === null ? undefined : awaitedByDrain(this.#room, world);
   }
 
@@ -170,7 +172,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   }
 
   /** The status with this bolt's pair, and what an operator has to look at among its envoys. */
-  complete(status: StatusReport, world: World): StatusReport {
+  complete(status: StatusReport, world: FleetWorld): StatusReport {
     const unconfirmed = unconfirmedHere(this.#room, unconfirmedNamed, world).map(({ hostname }) => hostname);
     const pair = pairReport(this.#room.pair, world);
     const notReturned = pair === null ? null : this.#sharedHostnames.notReturned(world);
@@ -187,7 +189,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   }
 
   /** What is known of the runs of the envoys served here, for other rooms. */
-  runs(world: World): RunsView {
+  runs(world: FleetWorld): RunsView {
     return runsView(this.#room, world);
   }
 
@@ -244,7 +246,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     }
   }
 
-  handlers(ctx: EnvoysContext): Handlers<EnvoysContinuations> {
+  handlers(ctx: EnvoysContext): Handlers<EnvoysContinuations, FleetEvent> {
     const room = this.#room;
     const followRoster = (): void => {
       followFence(room, ctx);

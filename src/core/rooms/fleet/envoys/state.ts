@@ -25,7 +25,7 @@ import type {
   EnrollmentTokenTerms,
   RenewToken,
 } from "../../../protocol/enrollment-tokens.ts";
-import type { CallId, RoomContext } from "../../context.ts";
+import type { CallId } from "../../context.ts";
 import type { Deliveries } from "./check-in/deliveries.ts";
 import type { HandedOverEnvoy } from "../../../protocol/moving.ts";
 import type { HandedState } from "./moves/handed.ts";
@@ -45,6 +45,7 @@ import type { RemovalContinuations, RemovalsState } from "./removals/removals-st
 import type { EphemeralState } from "./ephemeral/ephemeral-state.ts";
 import type { AbsentState } from "./records/absent.ts";
 import type { ReportedFleetOf } from "../../../protocol/machines.ts";
+import type { FleetContext } from "../world.ts";
 
 /** A token that this bolt remembers until it expires: one it made, or revoked in place of its maker. */
 export interface KeptEnrollmentToken extends IssuedEnrollmentToken {
@@ -277,7 +278,7 @@ export interface EnvoysContinuations {
 export type EnvoysContinuation = EnvoysContinuations["store" | "call"];
 
 export type MoveContinuation = Extract<EnvoysContinuation, { type: "drain" | "rebalance" }>;
-export type EnvoysContext = RoomContext<EnvoysContinuations>;
+export type EnvoysContext = FleetContext<EnvoysContinuations>;
 
 /** The room as plain state. */
 export interface EnvoysState {

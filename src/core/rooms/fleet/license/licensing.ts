@@ -17,12 +17,14 @@ import { ownName } from "../../../roster/names.ts";
 import type { SignedProfile } from "../../../roster/profile.ts";
 import type { CountedBolt, LicenseAnswer, LicenseReport } from "../../../protocol/license.ts";
 import type { BoltReport } from "../../../protocol/status.ts";
-import type { RoomContext, World } from "../../context.ts";
+import type { World } from "../../context.ts";
 import type { Room, Handlers } from "../../room.ts";
 import { allowanceOf, enrollmentRefusal, nextFullSince, reportOf, countBolt, type Count } from "./counting.ts";
 import { freeNodes } from "./license-checks.ts";
 import { parseLicense, type License } from "./terms.ts";
 import { goneBolts, whyGone } from "../../spanner/gone-bolts.ts";
+import type { FleetContext, FleetWorld } from "../world.ts";
+import type { FleetEvent } from "../events.ts";
 
 /** The continuations of this room, by operation. */
 export interface LicenseContinuations {
@@ -62,7 +64,7 @@ export interface ExpectedEnvoys {
   signedOff(): number;
 }
 
-type LicensingContext = RoomContext<LicenseContinuations>;
+type LicensingContext = FleetContext<LicenseContinuations>;
 
 const countInterval = ofMs(60_000);
 const parseOnce = memoized(parseLicense);
@@ -92,7 +94,7 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
     return { limits: new Map(), fullSinceMs, nextCountAt: null };
   }
 
-  handlers(ctx: LicensingContext): Handlers<LicenseContinuations> {
+  handlers(ctx: LicensingContext): Handlers<LicenseContinuations, FleetEvent> {
     return {
       start: () => {
         this.#nextCountAt = after(ctx.world.now, countInterval);
@@ -115,11 +117,11 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
     };
   }
 
-  report(world: World): LicenseReport {
+  report(world: FleetWorld): LicenseReport {
     return reportOf(this.#count(world));
   }
 
-  refusal(freed: number, world: World): Refusal | null {
+  refusal(freed: number, world: FleetWorld): Refusal | null {
     const count = this.#count(world);
     return enrollmentRefusal({ ...count, expected: count.expected - freed }) && enrollmentRefusal(count);
   }
@@ -146,7 +148,7 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
     };
   }
 
-  #answer(world: World): LicenseAnswer {
+  #answer(world: FleetWorld): LicenseAnswer {
     const license = this.report(world);
     const limits: Record<string, number> = world.self === null ? {} : { [world.self]: license.nodes };
     for (const [bolt, { nodes }] of this.#limits) if (nodes !== null) limits[bolt] = nodes;
@@ -169,7 +171,7 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
   }
 
   /** Collects the numbers for the counting rule (counting.ts): the envoys of each bolt that counts, and the time. */
-  #count(world: World): Count {
+  #count(world: FleetWorld): Count {
     const { config, wallMs, clockMs } = world;
     const reports = config.licenseMode === "aggregate" ? this.#peers.reports(world) : this.#partners(world);
     const self = world.self ?? ("" as BoltId);
@@ -203,7 +205,7 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
    * The seats of other bolts' envoys that no beacon counts: those that the bolts expect, and the unserved ones of bolts
    * that are gone. With them, too, no bolt counts for more than its own license allows.
    */
-  #expectedElsewhere(others: readonly CountedBolt[], world: World): number {
+  #expectedElsewhere(others: readonly CountedBolt[], world: FleetWorld): number {
     const gone = world.config.licenseMode === "aggregate" ? goneBolts(world) : [];
     let sum = 0;
     for (const { bolt, envoys, limit } of others) {
@@ -227,7 +229,7 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
    * The number of envoys taken over from a bolt. Each new owner counts only up to its own limit, so a false claim
    * cannot lower the sum by more than that.
    */
-  #takenOverFrom(bolt: BoltId, world: World): number {
+  #takenOverFrom(bolt: BoltId, world: FleetWorld): number {
     // The seats of a dead bolt's forgotten machines are free on this bolt's own word.
     let sum = this.#replicas.forgottenAt(bolt);
     for (const [by, count] of world.machines.takenFrom(bolt)) {

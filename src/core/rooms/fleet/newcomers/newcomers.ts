@@ -13,13 +13,15 @@ import type { MovingRow } from "../../../protocol/machines.ts";
 import type { AdminAnswer } from "../../../protocol/admin.ts";
 import { noNewcomers, type NewcomersReport, type RefusedEnrollment } from "../../../protocol/newcomers.ts";
 import type { PeerReply } from "../../../protocol/peer.ts";
-import type { CallId, RoomContext, World } from "../../context.ts";
+import type { CallId, World } from "../../context.ts";
 import type { Handlers, Room } from "../../room.ts";
 import * as refusals from "./refused.ts";
 import type { BoltReport, StatusReport } from "../../../protocol/status.ts";
 import { mergeFailedGroups, type FailedGroup } from "../../../protocol/failed-groups.ts";
 import type { FailedAndGone } from "../../../protocol/runs.ts";
 import { whyNoWrites } from "../../storage.ts";
+import type { FleetContext, FleetWorld } from "../world.ts";
+import type { FleetEvent } from "../events.ts";
 
 export interface NewcomersState {
   /** The enrollments that have no answer yet. */
@@ -43,7 +45,7 @@ interface OwnSeats {
 }
 
 type NoContinuations = Record<never, never>;
-type NewcomersContext = RoomContext<NoContinuations>;
+type NewcomersContext = FleetContext<NoContinuations>;
 
 /** Changes are collected for so long. Most agents check in sooner, and cause no report. */
 const gap = ofMs(1_000);
@@ -69,7 +71,7 @@ export class Newcomers implements Room<NoContinuations, NewcomersState> {
     return { asking: new Map(), refused: new Map(), notePace: new Map(), reports: new Map(), told: null, dueAt: null };
   }
 
-  handlers(ctx: NewcomersContext): Handlers<NoContinuations> {
+  handlers(ctx: NewcomersContext): Handlers<NoContinuations, FleetEvent> {
     const state = this.#state;
     const followSeats = (): void => {
       const { seats, signedOff, awaited } = state.told?.report ?? noNewcomers;
@@ -131,7 +133,7 @@ export class Newcomers implements Room<NoContinuations, NewcomersState> {
     return links.has(bolt) ? (this.#state.reports.get(bolt)?.signedOff ?? 0) : 0;
   }
 
-  complete(given: StatusReport, world: World): StatusReport {
+  complete(given: StatusReport, world: FleetWorld): StatusReport {
     const bolts = given.bolts.map((bolt) =>
       bolt.marks.includes("draining") ? { ...bolt, awaited: this.#awaitedBy(bolt, world) } : bolt,
     );
@@ -147,7 +149,7 @@ export class Newcomers implements Room<NoContinuations, NewcomersState> {
    * Without the word of the bolt itself, as while it is switched off, its drain waits for the machines that it has, and
    * for the permanent ones that are on their way from it.
    */
-  #awaitedBy({ id, counters }: BoltReport, world: World): number {
+  #awaitedBy({ id, counters }: BoltReport, world: FleetWorld): number {
     const reported = world.links.has(id) ? this.#state.reports.get(id)?.awaited : undefined;
     const isAwaited = ({ row, move }: MovingRow): boolean => move.from === id && !isEphemeral(row);
     const told = id === world.self ? this.#envoys.awaited() : reported;

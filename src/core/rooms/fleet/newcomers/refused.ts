@@ -15,6 +15,7 @@ import { hostnameLimit, isHostname } from "../../../pattern/hostname.ts";
 import { newcomerLimits, type RefusedEnrollment } from "../../../protocol/newcomers.ts";
 import { hasDeparted } from "../../../roster/view.ts";
 import type { World } from "../../context.ts";
+import type { FleetWorld } from "../world.ts";
 
 export interface Attempt extends Pick<RefusedEnrollment, "hostname" | "address"> {
   readonly envoy: EnvoyId;
@@ -102,7 +103,7 @@ export function forgetAdmitted(entries: RefusedEntries, { envoy, hostname }: Att
 }
 
 /** Forgets the machines that have stopped asking, and those that have got in through another bolt. */
-export function forgetSettled(entries: RefusedEntries, world: World): void {
+export function forgetSettled(entries: RefusedEntries, world: FleetWorld): void {
   const fleets = entries.size === 0 ? [] : world.machines.fleets().map(({ tree }) => tree);
   for (const [hostname, { envoy, lastAt }] of entries) {
     const isIn = isHostname(hostname) && fleets.some((one) => one?.get({ envoy, hostname })?.reachability === "online");

@@ -33,6 +33,7 @@ import type { Part, PendingQuery, QueryCaller, QueryContext, QueryRoom } from ".
 import { unservedAt } from "./unserved/unserved.ts";
 import { isOutdated } from "./machines/listing.ts";
 import { hasEphemeralForm } from "../../../pattern/ephemeral.ts";
+import type { FleetWorld } from "../world.ts";
 import { displacedAmong } from "./machines/displaced.ts";
 
 type AdminCaller = Extract<QueryCaller, { type: "admin" }>;
@@ -66,9 +67,9 @@ function withFactsAge(source: EnvoySource, room: QueryRoom): EnvoySource {
 }
 
 /** Marks the envoys whose key two machines use, that nobody serves (FT-10), or that are paused. */
-function withRemarks(given: AdminAnswer, room: QueryRoom, world: World): AdminAnswer {
+function withRemarks(given: AdminAnswer, room: QueryRoom, world: FleetWorld): AdminAnswer {
   const duplicates = new Map(world.duplicates().map(({ envoy, addresses, seenMs }) => [envoy, { addresses, seenMs }]));
-  const inForce = room.pauses();
+  const inForce = world.pauses();
   const marked = ({ moving, ...report }: EnvoyReport): EnvoyReport => {
     const duplicate = duplicates.get(report.envoy);
     const unserved = unservedAt(room, report.bolt, world);
@@ -85,7 +86,12 @@ function withRemarks(given: AdminAnswer, room: QueryRoom, world: World): AdminAn
   return given.type === "envoys" ? { ...given, envoys: given.envoys.map(marked) } : given;
 }
 
-function answerOf(room: QueryRoom, pending: PendingQuery, answerSources: AnswerSources, world: World): AdminAnswer {
+function answerOf(
+  room: QueryRoom,
+  pending: PendingQuery,
+  answerSources: AnswerSources,
+  world: FleetWorld,
+): AdminAnswer {
   const { request, parts } = pending;
   const states = policyStatesOf(room, world);
   if (request.type === "page") return pageAnswer(room, pending, request.query, answerSources, states, world);
@@ -107,7 +113,7 @@ function pageAnswer(
   query: EnvoyQuery,
   answerSources: AnswerSources,
   states: PolicyStates,
-  world: World,
+  world: FleetWorld,
 ): AdminAnswer {
   const { caller, parts } = pending;
   const { filter, sort, descending } = query;
@@ -163,7 +169,7 @@ function shownRows(
   rows: readonly SourcedRow[],
   caller: QueryCaller,
   { filter }: EnvoyQuery,
-  world: World,
+  world: FleetWorld,
 ): readonly SourcedRow[] {
   // A bolt that was called may know other pins and patterns than this one.
   const isPlacedAsAsked = ({ row, bolt }: SourcedRow): boolean =>
@@ -214,7 +220,7 @@ function envoyAnswer(
   text: string,
   answerSources: AnswerSources,
   states: PolicyStates,
-  world: World,
+  world: FleetWorld,
 ): AdminAnswer {
   const best = new Map<string, SourcedRow & { readonly detail: EnvoyDetail }>();
   for (const { source, found } of parts) {
@@ -241,7 +247,7 @@ function envoyAnswer(
 }
 
 /** Reports an agent, and marks it as too old if this bolt's policy for the machine needs a newer one. */
-function agentReport(agent: Software, hostname: Hostname, { policy }: World): AgentReport {
+function agentReport(agent: Software, hostname: Hostname, { policy }: FleetWorld): AgentReport {
   return policy !== null && policy.levelFor(hostname) > agent.level ? { ...agent, isTooOld: true } : agent;
 }
 

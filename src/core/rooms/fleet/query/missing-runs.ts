@@ -15,6 +15,7 @@ import { nameOf } from "../../../roster/names.ts";
 import { hasDeparted } from "../../../roster/view.ts";
 import type { World } from "../../context.ts";
 import type { MemberReply } from "../../gather.ts";
+import type { FleetWorld } from "../world.ts";
 import { findRows } from "./replicas.ts";
 import type { QueryRoom } from "./state.ts";
 import { unservedFleets } from "./unserved/unserved.ts";
@@ -79,7 +80,7 @@ export function departedWithRuns(
  * if others follow or precede it and the machine's clock went back, the numbers say nothing. A former bolt may keep
  * older runs than the present one does, so the numbers of runs that are due to be dropped are not missing.
  */
-export function gapsIn(runs: readonly RunReport[], query: RunQuery, isLastPage: boolean, world: World): RunGap[] {
+export function gapsIn(runs: readonly RunReport[], query: RunQuery, isLastPage: boolean, world: FleetWorld): RunGap[] {
   const { envoy, number, status, sinceMs, beforeMs, after } = query;
   if (envoy === null || [number, status, sinceMs, beforeMs].some((filter) => filter !== null)) return [];
   const listed = after === null ? runs : [after, ...runs];
@@ -97,7 +98,7 @@ export function gapsIn(runs: readonly RunReport[], query: RunQuery, isLastPage: 
 }
 
 /** The number of the newest run of the listed envoy by the fleets held here, since it may be on an earlier page. */
-function lastRunOf(runs: readonly RunReport[], world: World): number {
+function lastRunOf(runs: readonly RunReport[], world: FleetWorld): number {
   const envoy = runs.find((run) => run.hostname !== null)?.envoy;
   return envoy === undefined ? 0 : (world.machines.rowOf(envoy)?.row.lastRun ?? 0);
 }

@@ -4,7 +4,7 @@
  */
 import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
 import { wantedBy, type Wanted } from "../../../fleet-model/policy-state.ts";
-import type { World } from "../../context.ts";
+import type { FleetWorld } from "../world.ts";
 import { queryLimits, type NeededCatalogs, type QueryRoom } from "./state.ts";
 
 /** What a resource of a catalog takes of the budget of a step. */
@@ -35,7 +35,7 @@ export function workOutCatalogs({ queued }: NeededCatalogs, { catalogs }: Wanted
 }
 
 /** Called for rows that arrive from other bolts. If their catalogs take more than a step, the preparing begins anew. */
-export function prepareForRows(room: QueryRoom, rows: Iterable<FleetRow>, { policy, rollout }: World): void {
+export function prepareForRows(room: QueryRoom, rows: Iterable<FleetRow>, { policy, rollout }: FleetWorld): void {
   if (policy === null) return;
   const wanted = wantedBy(policy, rollout);
   queueCatalogs(room.neededCatalogs, wanted, rows);

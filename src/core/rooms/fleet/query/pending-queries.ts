@@ -16,6 +16,7 @@ import type { PeerRequest } from "../../../protocol/peer.ts";
 import { nameOf } from "../../../roster/names.ts";
 import type { World } from "../../context.ts";
 import { whyMissing, type MemberReply, type Question } from "../../gather.ts";
+import type { FleetWorld } from "../world.ts";
 import { answer, talliesOf } from "./envoy-answers.ts";
 import { rowMatcher, pageOf, continueScan, type RowMatcher, scanStart } from "./envoy-scan.ts";
 import { groupingByFacts, matchingFacts, RowFacts, tableOf } from "./facts.ts";
@@ -120,7 +121,7 @@ function livePart({ bolt, reply }: MemberReply, world: World): Part | null {
 
 const noPage = { rows: [], more: false };
 
-function requestOf(request: EnvoyRequest, at: FleetVersion | null, { policy, rollout }: World): PeerRequest {
+function requestOf(request: EnvoyRequest, at: FleetVersion | null, { policy, rollout }: FleetWorld): PeerRequest {
   if (request.type === "envoy") return { type: "envoy", envoy: request.text };
   if (request.type !== "page") throw new Bug("rows are counted where they are held");
   const query = { ...request.query, at };
@@ -205,7 +206,7 @@ function followStep(
  * Continues the first scan of a query, and returns how much of the budget it used. Depending on the request, a scan
  * looks up one envoy, counts rows, or collects a page. A finished scan is replaced by its part of the answer.
  */
-function scanFleet(room: QueryRoom, pending: PendingQuery, scan: LocalScan, budget: number, world: World): number {
+function scanFleet(room: QueryRoom, pending: PendingQuery, scan: LocalScan, budget: number, world: FleetWorld): number {
   const { source } = scan;
   const { bolt } = source;
   const { tree } = required(pending.fleets.get(bolt), "a scan has no fleet");
@@ -257,7 +258,7 @@ function matcherOf(
   room: QueryRoom,
   filter: EnvoyFilter,
   bolt: BoltId,
-  world: World,
+  world: FleetWorld,
   facts: RowFacts | undefined = filter.facts === undefined ? undefined : rowFactsOf(room, bolt, world),
 ): RowMatcher {
   const plain = rowMatcher(filter, bolt, world.roster.routing(), policyStatesOf(room, world));

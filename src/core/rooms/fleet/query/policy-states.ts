@@ -9,7 +9,7 @@ import { PolicyStates, wantedBy } from "../../../fleet-model/policy-state.ts";
 import { extended } from "../../../kernel/collections.ts";
 import type { MachineCounts } from "../../../protocol/status.ts";
 import { nameOf } from "../../../roster/names.ts";
-import type { World } from "../../context.ts";
+import type { FleetWorld } from "../world.ts";
 import { queueCatalogs, workOutCatalogs } from "./needed-catalogs.ts";
 import { policyNotWorkedOut } from "./refusals.ts";
 import { queryLimits, type QueryContext, type QueryRoom } from "./state.ts";
@@ -20,20 +20,20 @@ const rowCost = 4;
 /** The status names so many machines without a policy. */
 const namedMax = 3;
 
-export function policyStatesOf({ preparing }: QueryRoom, { policy, rollout }: World): PolicyStates {
+export function policyStatesOf({ preparing }: QueryRoom, { policy, rollout }: FleetWorld): PolicyStates {
   if (policy === null) return PolicyStates.unpublished;
   return preparing === null ? wantedBy(policy, rollout).states : PolicyStates.unknown;
 }
 
 /** Called at the start, and for each new policy. */
-export function startPreparing(room: QueryRoom, world: World): void {
+export function startPreparing(room: QueryRoom, world: FleetWorld): void {
   room.preparing = { chunks: 0 };
   room.neededCatalogs = { seen: new Set(), queued: [] };
   continuePreparing(room, world);
 }
 
 /** Does the work of one step. If a pass over all fleets finds new catalogs, they are worked out for a further pass. */
-export function continuePreparing(room: QueryRoom, world: World): void {
+export function continuePreparing(room: QueryRoom, world: FleetWorld): void {
   const { preparing, neededCatalogs: needed } = room;
   room.preparing = null;
   if (preparing === null || world.policy === null) return;
@@ -76,7 +76,7 @@ export class MachineCounter {
   #last: { readonly from: readonly unknown[]; readonly counted: Counted } | null = null;
 
   /** Undefined without a policy, and while its states are unknown. */
-  count({ bolts }: Listing, { preparing }: QueryRoom, world: World): MachineCounts | undefined {
+  count({ bolts }: Listing, { preparing }: QueryRoom, world: FleetWorld): MachineCounts | undefined {
     const { self, policy, rollout, roster } = world;
     if (self === null || policy === null || preparing !== null) return undefined;
     const uncounted = roster.view().members.flatMap(({ id }) => (bolts.has(id) ? [] : nameOf(world, id)));

@@ -12,7 +12,7 @@ import type { FleetKey } from "../../../fleet-model/fleet-row.ts";
 import { FleetTree } from "../../../fleet-model/fleet-tree.ts";
 import type { EnvoyLocation } from "../../../protocol/peer.ts";
 import type { Room, Handlers, RequestHandlers } from "../../room.ts";
-import type { RoomEvent, World } from "../../context.ts";
+import type { World } from "../../context.ts";
 import { findRows, reportFencedBolts, showMissedProof, startRecovery, rowsAge } from "./replicas.ts";
 import { continueAll, hasScans, onParts } from "./pending-queries.ts";
 import { answerPart, showFailures } from "./requests.ts";
@@ -62,6 +62,8 @@ import { forgottenAt } from "./unserved/expiry.ts";
 import { type ListedCounts, movingCounts, correctedCounts } from "./machines/counts.ts";
 import { listingOf } from "./machines/listing.ts";
 import type { MachinesView } from "../../../protocol/machines.ts";
+import type { FleetEvent } from "../events.ts";
+import type { FleetWorld } from "../world.ts";
 import { machinesView } from "./machines/machines-view.ts";
 import { copyOfQueries } from "./held-fleets.ts";
 
@@ -76,7 +78,6 @@ export class Query implements Room<QueryContinuations, QueryState> {
     ownFleet: OwnFleet,
     ownRuns: RunsView,
     failedGroups: QueryRoom["failedGroups"],
-    pauses: QueryRoom["pauses"],
   ) {
     const replicas = [...state.replicas].map(([author, { history, proof, confirmedAt }]) => {
       return [author, { history: new FleetHistory(history), proof, confirmedAt }] as const;
@@ -88,7 +89,6 @@ export class Query implements Room<QueryContinuations, QueryState> {
       nextQuery: state.nextQuery,
       ownRuns,
       failedGroups,
-      pauses,
       failureScans: new Map(clonePlain(state.failureScans)),
       preparing: state.preparing,
       neededCatalogs: clonePlain(state.neededCatalogs),
@@ -156,7 +156,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
   }
 
   /** What a status says about the machines of all bolts, beyond the counts in their heartbeats. */
-  counts(world: World): ListedCounts & Pick<StatusReport, "machines"> {
+  counts(world: FleetWorld): ListedCounts & Pick<StatusReport, "machines"> {
     const listing = listingOf(this.#room, world);
     const machines = this.#counter.count(listing, this.#room, world);
     return {
@@ -184,7 +184,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
   }
 
   /** The machines with this hostname, key or beginning of a key in the fleets held here, each with its agent if known. */
-  find(text: string, world: World): readonly (FleetKey & { readonly agent: Software | undefined })[] {
+  find(text: string, world: FleetWorld): readonly (FleetKey & { readonly agent: Software | undefined })[] {
     return world.machines.fleets().flatMap(({ bolt, tree }) =>
       findRows(tree ?? FleetTree.empty, text.toLowerCase()).map((row) => ({
         envoy: row.envoy,
@@ -199,7 +199,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
     return lastFleetOf(this.#room, bolt)?.tree ?? null;
   }
 
-  machines(world: World, isInStep: () => boolean): MachinesView {
+  machines(world: FleetWorld, isInStep: () => boolean): MachinesView {
     return machinesView(this.#room, world, isInStep);
   }
 
@@ -208,7 +208,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
     return this.#room.replicas.get(author)?.history ?? null;
   }
 
-  handlers(ctx: QueryContext): Handlers<QueryContinuations> {
+  handlers(ctx: QueryContext): Handlers<QueryContinuations, FleetEvent> {
     const room = this.#room;
     const { world } = ctx;
     const followGone = (): void => followGoneBolts(room, ctx);
@@ -275,8 +275,8 @@ export class Query implements Room<QueryContinuations, QueryState> {
         },
         "fleets-changed": ({ bolts }) => refreshAfterMoves(room, bolts, ctx),
         journaled: () => refreshAfterOrder(room, ctx),
-        published: ({ call, outcome }) => {
-          if (call !== null && outcome.ok && world.links.size <= watchedMax)
+        appended: ({ call, kind, outcome }) => {
+          if (kind === "policy" && call !== null && outcome.ok && world.links.size <= watchedMax)
             watch(room, [...world.links].sort(), world);
         },
         policy: () => startPreparing(room, world),
@@ -380,7 +380,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
  */
 function hasHigherPlacement(
   { replicas }: QueryRoom,
-  { envoy, placement }: Extract<RoomEvent, { type: "arrived" }>,
+  { envoy, placement }: Extract<FleetEvent, { type: "arrived" }>,
 ): boolean {
   return [...replicas].some(([owner, { history }]) => {
     const row = history.tree.get(envoy);

@@ -21,6 +21,7 @@ import { isHostname } from "../../../pattern/hostname.ts";
 import { noFleet, type SignedBeacon } from "../../../protocol/fleet.ts";
 import type { World } from "../../context.ts";
 import { lastDeparted } from "../../spanner/gone-bolts.ts";
+import type { FleetWorld } from "../world.ts";
 import { versionText } from "./cursors.ts";
 import { queryLimits, type QueryRoom, type QueryContext } from "./state.ts";
 import { prepareForRows } from "./needed-catalogs.ts";
@@ -169,7 +170,7 @@ function isOtherMember(author: BoltId, { roster, self }: World): boolean {
 }
 
 /** Confirms a replica that already has the rows of this beacon, under any version. False if rows must be fetched. */
-export function confirmUnchanged(room: QueryRoom, author: BoltId, beacon: SignedBeacon, world: World): boolean {
+export function confirmUnchanged(room: QueryRoom, author: BoltId, beacon: SignedBeacon, world: FleetWorld): boolean {
   const { root } = beacon.message.fleet;
   const replica = room.replicas.get(author);
   const version = beaconVersion(beacon);
@@ -216,7 +217,7 @@ export function applyChanges(
     readonly removed: readonly FleetKey[];
   },
   proof: SignedBeacon,
-  world: World,
+  world: FleetWorld,
 ): boolean {
   const held = room.replicas.get(author);
   const before = held?.history.tree ?? FleetTree.empty;
@@ -242,7 +243,7 @@ export function replaceReplica(
   version: FleetVersion,
   tree: FleetTree,
   proof: SignedBeacon,
-  world: World,
+  world: FleetWorld,
 ): boolean {
   if (tree.root() !== proof.message.fleet.root) return false;
   room.replicas.set(author, { history: FleetHistory.begin(version, tree), proof, confirmedAt: world.now });

@@ -20,6 +20,7 @@ import {
 } from "../../../protocol/envoys.ts";
 import type { CallId, World } from "../../context.ts";
 import { whyGone } from "../../spanner/gone-bolts.ts";
+import type { FleetWorld } from "../world.ts";
 import { rowsAge } from "./replicas.ts";
 import { hasCapacity, startQuery, type Target } from "./pending-queries.ts";
 import { boltPrefix, decodeEnvoyCursor, parseVector, skippedReason } from "./cursors.ts";
@@ -151,7 +152,7 @@ export function answerPart(room: QueryRoom, call: CallId, envoyRequest: EnvoyReq
 }
 
 /** The caller's policy decides who is pending. A bolt that cannot judge by it sends the rows of every policy state. */
-function pageForPeer({ preparing }: QueryRoom, query: EnvoyQuery, { policy, rollout }: World): EnvoyRequest {
+function pageForPeer({ preparing }: QueryRoom, query: EnvoyQuery, { policy, rollout }: FleetWorld): EnvoyRequest {
   const canJudge = preparing === null && rollout === null && policy !== null && policy.digest === query.policyDigest;
   return { type: "page", query: canJudge ? query : { ...query, filter: { ...query.filter, policyState: null } } };
 }
@@ -199,7 +200,7 @@ function targetsOf(
   room: QueryRoom,
   readPreference: ReadPreference,
   { only, versions, silent, unserved }: Choice,
-  world: World,
+  world: FleetWorld,
 ): Target[] {
   const view = world.roster.view();
   const all =

@@ -34,6 +34,7 @@ import { byLastName } from "../../../protocol/last-names.ts";
 import { ownNamesOf } from "../../../fleet-model/packed-facts.ts";
 import { hasEphemeralForm } from "../../../pattern/ephemeral.ts";
 import { entryOf } from "../../../fleet-model/agent-table.ts";
+import type { FleetWorld } from "../world.ts";
 
 /** Bytes of a run in a message besides its encoding. */
 const overheadBytes = 320;
@@ -251,7 +252,7 @@ export function answerRuns(
 function mergeRuns(
   parts: readonly RunPart[],
   query: RunQuery,
-  world: World,
+  world: FleetWorld,
 ): { reports: RunReport[]; next: RunPosition | null } {
   const all = parts.flatMap(({ source, runs }) =>
     runs.map((peerRun) => ({ peerRun, bolt: source.bolt, position: positionOf(peerRun) })),

@@ -23,6 +23,7 @@ import {
 } from "../../../protocol/fleet.ts";
 import { limitOf } from "../../../protocol/tiny-limits.ts";
 import type { CallId, World } from "../../context.ts";
+import type { FleetWorld } from "../world.ts";
 import { heldFleet } from "./replicas.ts";
 import { versionText } from "./cursors.ts";
 import * as refusals from "./refusals.ts";
@@ -57,7 +58,7 @@ interface Sized {
  * The answer for one fleet, within `left` bytes: "none" if nothing useful is held here, "outdated" if the caller has to
  * fetch chunks, and otherwise a page of changes.
  */
-function partOf(room: QueryRoom, request: FleetRequest, left: number, world: World): Sized {
+function partOf(room: QueryRoom, request: FleetRequest, left: number, world: FleetWorld): Sized {
   const { author, held } = request;
   const history = author === world.self && world.waits.withholdsFleet() ? null : heldFleet(room, author, world);
   const available = history === null ? null : versionFor(room, request, history, world);

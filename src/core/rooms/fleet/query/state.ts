@@ -2,7 +2,6 @@
  * The state of the query room, the types that its files share, and its limits. A fleet is the list of one bolt's
  * envoys, with one row for each; a replica is this bolt's copy of another bolt's fleet.
  */
-import type { PausesView } from "../../../protocol/pauses.ts";
 import type { AgentTable } from "../../../fleet-model/agent-table.ts";
 import type { Delta, FleetHistory, HistoryImage, FleetVersion } from "../../../fleet-model/fleet-history.ts";
 import type { Hostname } from "../../../pattern/hostname.ts";
@@ -12,7 +11,15 @@ import type { Placement } from "../../../fleet-model/placement.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import type { Micros } from "../../../kernel/time.ts";
 import type { StoredRunQuery } from "../../../protocol/durable.ts";
-import type { RunQuery, RunsView, PeerRun, FailureQuery, FailureRow, Publish, TrendSpan } from "../../../protocol/runs.ts";
+import type {
+  RunQuery,
+  RunsView,
+  PeerRun,
+  FailureQuery,
+  FailureRow,
+  Publish,
+  TrendSpan,
+} from "../../../protocol/runs.ts";
 import type { Beacon, FleetRequest, SavedFleetCopy, SignedBeacon, TableRequest } from "../../../protocol/fleet.ts";
 import type {
   EnvoyPage,
@@ -22,7 +29,7 @@ import type {
   EnvoySource,
   EnvoysRequest,
 } from "../../../protocol/envoys.ts";
-import type { CallId, RoomContext, World } from "../../context.ts";
+import type { CallId, World } from "../../context.ts";
 import type { ScanProgress } from "./envoy-scan.ts";
 import type { Tally } from "./row-tally.ts";
 import type { FleetTree } from "../../../fleet-model/fleet-tree.ts";
@@ -31,6 +38,7 @@ import type { FailureTally } from "./failure-tally.ts";
 import type { Health } from "../../../fleet-model/run.ts";
 import type { RunFailures } from "../../../fleet-model/run-series.ts";
 import type { FailedGroup } from "../../../protocol/failed-groups.ts";
+import type { FleetContext } from "../world.ts";
 
 /** The part of gossip that this room reads. */
 export interface PeerBeacons {
@@ -440,7 +448,7 @@ export interface QueryContinuations {
     | PendingTrend;
 }
 
-export type QueryContext = RoomContext<QueryContinuations>;
+export type QueryContext = FleetContext<QueryContinuations>;
 
 /** The state as the files of the room use it. */
 export interface QueryRoom extends AgentTables {
@@ -451,7 +459,6 @@ export interface QueryRoom extends AgentTables {
   readonly ownRuns: RunsView;
   /** The failing machines that any bolt has forgotten lately. */
   readonly failedGroups: () => readonly FailedGroup[];
-  readonly pauses: () => Pick<PausesView, "reportsOf">;
   readonly failureScans: Map<CallId, FailureScan>;
   readonly refreshing: Refreshing;
   /** Null once the policy states of all envoys are known. */

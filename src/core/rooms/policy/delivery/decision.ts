@@ -21,7 +21,6 @@ import { invariant } from "../../../kernel/assert.ts";
 import type { LivePolicy } from "../../../policy/live.ts";
 import { guardGoesOn, guardLimits } from "../../../policy/plan.ts";
 import type { Stage } from "../../../roster/rollout-rows.ts";
-import type { World } from "../../context.ts";
 import type { PolicyWorld } from "../world.ts";
 import { isDone } from "../rollout-acts.ts";
 import { conditionIn, stampOf, readStamp } from "../stamps.ts";
@@ -55,7 +54,7 @@ export type Delivery =
 /** One object for all check-ins, so that deciding the usual one allocates nothing. */
 const nothing: Delivery = { type: "nothing" };
 
-export function decideDelivery(visit: Visit, world: World): Delivery {
+export function decideDelivery(visit: Visit, world: PolicyWorld): Delivery {
   const { seen, details, isAhead, offer } = visit;
   const policy = versionDue(visit, world) ?? frozenDue(visit, world);
   if (policy === null || isAhead) return nothing;
@@ -76,7 +75,7 @@ export function decideDelivery(visit: Visit, world: World): Delivery {
 }
 
 /** Null if the machine keeps what it has. */
-function versionDue({ offer, paused, isAhead }: Visit, { policy: live }: World): LivePolicy | null {
+function versionDue({ offer, paused, isAhead }: Visit, { policy: live }: PolicyWorld): LivePolicy | null {
   if (offer === null) return unlessPaused(live, paused);
   // WV-114: a bolt that crashed after such a reply would not know whom it has given the candidate.
   invariant(offer.step !== "record", "a check-in is answered before its watch is on disk");
@@ -87,7 +86,7 @@ function versionDue({ offer, paused, isAhead }: Visit, { policy: live }: World):
 }
 
 /** For a frozen machine without a policy, the version of its freeze once others have replaced that. */
-function frozenDue({ paused, details, isAhead }: Visit, world: World): LivePolicy | null {
+function frozenDue({ paused, details, isAhead }: Visit, world: PolicyWorld): LivePolicy | null {
   const frozen = paused?.but ?? null;
   if (frozen === null || isAhead || frozen === world.policy || frozen === world.rollout?.base) return null;
   // It may be without a catalog because a later version, which it got ahead of the freeze, has no line for it.

@@ -12,6 +12,7 @@ import type { PlainReply } from "../../fleet/envoys/check-in/deliveries.ts";
 import type { CheckedInEnvoy } from "../../fleet/envoys/records/presence.ts";
 import type { Handlers, Room } from "../../room.ts";
 import { isStampOf, stampOf } from "../stamps.ts";
+import type { PolicyEvent } from "../events.ts";
 import { aheadOf, hasUntold, noteShown, takeHeldVersions, tellHeldVersions } from "./ahead.ts";
 import { decideDelivery, decideGuard, type Delivery, type Visit } from "./decision.ts";
 import { policyReply, signedReply } from "./signed-reply.ts";
@@ -24,7 +25,7 @@ export class Delivering implements Room<DeliveryContinuations, DeliveryState> {
     this.#room = { ahead: new Map(ahead), heldVersions: new Map(heldVersions), ...deciders };
   }
 
-  handlers(ctx: DeliveryContext): Handlers<DeliveryContinuations> {
+  handlers(ctx: DeliveryContext): Handlers<DeliveryContinuations, PolicyEvent> {
     const room = this.#room;
     return {
       member: { "held-versions": ({ versions }, call, from) => takeHeldVersions(room, call, from, versions, ctx) },

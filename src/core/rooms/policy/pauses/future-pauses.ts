@@ -43,6 +43,6 @@ export function renewFuturePauses(state: PausesState, beforeMs: number, ctx: Pau
       : null;
     const body = { kind: "pause", begins, ends: [pause.id] } as const;
     if (isLocal) addLocal(state, body, null, ctx);
-    else ctx.emit({ type: "pause", call: null, body });
+    else ctx.emit({ type: "append", call: null, body });
   }
 }

@@ -62,5 +62,5 @@ export function carryOver(state: PausesState, ctx: PausesContext): void {
   if (body === undefined) return left.length < state.written.length ? write(state, left, null, ctx) : undefined;
   cover("a freeze or hold of a standalone server was carried into its spanner");
   state.isCarrying = true;
-  ctx.emit({ type: "pause", call: null, body: { kind: "pause", begins: body.begins, ends: body.ends } });
+  ctx.emit({ type: "append", call: null, body: { kind: "pause", begins: body.begins, ends: body.ends } });
 }

@@ -42,7 +42,7 @@ export function takeOrder(room: PausesRoom, call: CallId, order: PauseOrder, ctx
   if (pauses.length === 0) return confirmOrder(room.state, call, change.value, ctx);
   room.state.orders.set(call, change.value);
   if (isAlone) addLocal(room.state, body, call, ctx);
-  else ctx.emit({ type: "pause", call, body });
+  else ctx.emit({ type: "append", call, body });
 }
 
 /** `unique` differs for any two orders. */
@@ -64,7 +64,7 @@ function changeBy(room: PausesRoom, order: PauseOrder, unique: string, world: Po
   return done({ body: { kind: "pause", begins: begun.value, ends: [] }, pauses: [reportOf(begun.value)], left: [] });
 }
 
-function freeze({ state }: PausesRoom, pause: Pause, { pattern }: Of<"freeze">, world: World): Outcome<Freeze> {
+function freeze({ state }: PausesRoom, pause: Pause, { pattern }: Of<"freeze">, world: PolicyWorld): Outcome<Freeze> {
   const parsed = parsePattern(pattern);
   if (!parsed.ok) return parsed;
   const { policy, rollout } = world;

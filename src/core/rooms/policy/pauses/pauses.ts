@@ -20,6 +20,7 @@ import type { PolicyWorld } from "../world.ts";
 import type { Handlers, Room } from "../../room.ts";
 import { failedWrite } from "../../storage.ts";
 import type { MadeInFuture } from "../../../protocol/future.ts";
+import type { PolicyEvent } from "../events.ts";
 import { futurePauses, renewFuturePauses } from "./future-pauses.ts";
 import { InForce, reportOf, versionUnder } from "./in-force.ts";
 import { carryOver } from "./local.ts";
@@ -42,7 +43,7 @@ export class Pauses implements Room<PausesContinuations, PausesState> {
     this.#room = { state: clonePlain(state), machines, fleets };
   }
 
-  handlers(ctx: PausesContext): Handlers<PausesContinuations> {
+  handlers(ctx: PausesContext): Handlers<PausesContinuations, PolicyEvent> {
     const room = this.#room;
     const { state } = room;
     const { world } = ctx;
@@ -96,7 +97,9 @@ export class Pauses implements Room<PausesContinuations, PausesState> {
         },
         "clock-trusted": ({ beforeMs }) => renewFuturePauses(state, beforeMs, ctx),
         phase: () => carryOver(state, ctx),
-        "pause-written": ({ call, refusal }) => {
+        appended: ({ call, kind, outcome }) => {
+          if (kind !== "pause") return;
+          const refusal = outcome.ok ? null : outcome.refusal;
           if (call !== null) return onWritten(room, call, refusal, ctx);
           state.isCarrying = false;
           // After a refusal the next row brings another try; at once it would only fail again.

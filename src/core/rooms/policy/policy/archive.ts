@@ -9,7 +9,15 @@
  * and deletes them, so the index counts only as far as its policies are in the file store.
  */
 import { memoized } from "../../../kernel/collections.ts";
-import { isNumber, isText, listForm, optionalForm, recordForm, textForm, tupleForm } from "../../../kernel/json-form.ts";
+import {
+  isNumber,
+  isText,
+  listForm,
+  optionalForm,
+  recordForm,
+  textForm,
+  tupleForm,
+} from "../../../kernel/json-form.ts";
 import { jsonSetting, settingNames } from "../../../kernel/stored-settings.ts";
 import { policyLimits } from "../../../policy/policy.ts";
 import type { FileOutcome } from "../../../protocol/files.ts";

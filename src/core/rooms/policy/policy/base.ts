@@ -10,7 +10,6 @@ import type { ServedRollout, Staged } from "../../../fleet-model/rollout.ts";
 import { Malformed } from "../../../kernel/bytes.ts";
 import { LivePolicy } from "../../../policy/live.ts";
 import { policyLimits } from "../../../policy/policy.ts";
-import type { World } from "../../context.ts";
 import type { PolicyWorld } from "../world.ts";
 import { isDone } from "../rollout-acts.ts";
 import { acceptedOf, type PolicyVersion } from "./history.ts";
@@ -128,6 +127,6 @@ function isSignedBefore({ authors }: PolicyRoom, first: PolicyVersion, second: P
 }
 
 /** The digests of the base and of frozen versions, which are kept with their files however old they are. */
-export function treesInUse({ frozen }: PolicyRoom, { rollout }: World): readonly string[] {
+export function treesInUse({ frozen }: PolicyRoom, { rollout }: PolicyWorld): readonly string[] {
   return [rollout?.staged.base, ...frozen.versions].flatMap((one) => one?.tree ?? []);
 }

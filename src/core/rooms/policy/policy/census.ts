@@ -22,7 +22,7 @@ import { allEnvoys, envoyPageMax, type EnvoyPosition } from "../../../protocol/e
 import type { PeerRequest } from "../../../protocol/peer.ts";
 import type { LeavingReport, MachinesReport, UnmatchedMachines } from "../../../protocol/policy.ts";
 import { nameOf } from "../../../roster/names.ts";
-import type { CallId, World } from "../../context.ts";
+import type { CallId } from "../../context.ts";
 import type { MemberReply } from "../../gather.ts";
 import type { Ahead, PolicyWorld } from "../world.ts";
 import type { Census, PolicyContext, PolicyRoom, PublishRequest } from "./state.ts";
@@ -86,12 +86,12 @@ export function takeCensusPage(
 }
 
 /** The machines of all bolts: by the answers of those that have named all of theirs, and else by the copies here. */
-export function listedBy(census: Census | undefined, { machines }: World): readonly ListedFleet[] {
+export function listedBy(census: Census | undefined, { machines }: PolicyWorld): readonly ListedFleet[] {
   return machines.fleets(census && new Map([...census.answered].map((bolt) => [bolt, census.rows.get(bolt) ?? []])));
 }
 
 /** The machines and policies of one moment. Nothing in it changes, so a report may read it for many slices. */
-export interface Fleets extends Pick<World, "policy" | "rollout"> {
+export interface Fleets extends Pick<PolicyWorld, "policy" | "rollout"> {
   readonly census: Census | undefined;
   readonly bolts: readonly { readonly name: string; readonly fleet: FleetTree | null }[];
   /** Rows of a fleet do not show the level of an agent, so a new one is assumed. This bolt knows its own old ones. */
@@ -105,7 +105,7 @@ export function fleetsOf(census: Census | undefined, world: PolicyWorld): Fleets
   return { census, bolts, oldAgents, ahead: world.ahead(), policy: world.policy, rollout: world.rollout };
 }
 
-function oldAgentsOf(world: World): ReadonlyMap<Hostname, number> {
+function oldAgentsOf(world: PolicyWorld): ReadonlyMap<Hostname, number> {
   const levels = new Map<Hostname, number>();
   for (let from = 0; ;) {
     const page = world.oldAgents(composedLevel, from);
@@ -205,7 +205,7 @@ function* keepingBase(fleets: Fleets): Sliced<(hostname: Hostname) => boolean> {
 
 function isPastBase(
   { policyVersion }: { readonly policyVersion: number },
-  { rollout }: Pick<World, "rollout">,
+  { rollout }: Pick<PolicyWorld, "rollout">,
 ): boolean {
   return rollout !== null && policyVersion > (rollout.staged.base?.version ?? 0);
 }

@@ -23,7 +23,7 @@ import { LivePolicy } from "../../../policy/live.ts";
 import type { Policy } from "../../../policy/policy.ts";
 import { authorNeeded, type DryRunPage } from "../../../protocol/policy.ts";
 import { nameOf } from "../../../roster/names.ts";
-import { noAnswerText, type CallId, type CallOutcome, type World } from "../../context.ts";
+import { noAnswerText, type CallId, type CallOutcome } from "../../context.ts";
 import { acceptedOf } from "./history.ts";
 import * as refusals from "./refusals.ts";
 import type { DryRunJob, DryRunOrder, DryRuns, PolicyContext } from "./state.ts";
@@ -32,6 +32,7 @@ import { parsePin } from "../../../authors/release.ts";
 import { signedLevel } from "../../../policy/signing.ts";
 import { factsOf, leftOutReport } from "./dry-run-left-out.ts";
 import { assertionsOn, withCrateNamed } from "../../../fleet-model/failed-assertion.ts";
+import type { PolicyWorld } from "../world.ts";
 
 /** The time to acknowledge a push. Each bolt on the report's way back waits this much longer for it. */
 const stepMs = 5_000;
@@ -120,7 +121,7 @@ export function takePage(runs: DryRuns, call: CallId, asker: BoltId, page: DryRu
   ctx.push(envoy, ofMs(stepMs), { type: "dry-run-push", job: number }, number);
 }
 
-function whyNot(asker: BoltId, { envoy, hostname, level, signing }: DryRunPage, world: World): Refusal | null {
+function whyNot(asker: BoltId, { envoy, hostname, level, signing }: DryRunPage, world: PolicyWorld): Refusal | null {
   // A dry run executes guards, which are commands. So only a bolt whose policy is accepted here may order one.
   if (acceptedOf(world, [{ author: asker }]).length === 0) return refusals.notAccepted(world.config.name);
   const where = world.whereaboutsOf({ envoy, hostname });

@@ -10,7 +10,7 @@ import type { LivePolicy } from "../../../policy/live.ts";
 import { hidePrivateKeys } from "../../../policy/private-keys.ts";
 import { entryOf } from "../../../fleet-model/agent-table.ts";
 import type { Known } from "../../../policy/conditions/selection.ts";
-import type { World } from "../../context.ts";
+import type { PolicyWorld } from "../world.ts";
 import { knownOf } from "./unable.ts";
 
 /** A report that only skips; undefined when nothing is left out. All are counted, and as many listed as fit. */
@@ -28,7 +28,7 @@ export function leftOutReport(policy: LivePolicy | null, hostname: Hostname, fac
 }
 
 /** The facts tell which case of a look-up is the machine's. */
-export function factsOf(hostname: Hostname, world: World): Known | undefined {
+export function factsOf(hostname: Hostname, world: PolicyWorld): Known | undefined {
   const [facts] = world.machines
     .fleets()
     .flatMap(({ tree, agents }) =>

@@ -203,8 +203,9 @@ export function publishFirst(room: PolicyRoom, ctx: PolicyContext): void {
   room.isWritingUnasked = true;
   const { digest: tree, version } = policy;
   const comment = room.standaloneHistory.findLast((one) => one.tree === tree)?.comment ?? "";
-  const announced = stageCarriedOver(world);
-  ctx.emit({ type: "publish", call: null, tree, bytes: policy.bytes(), comment, above: version - 1, announced });
+  const body = { kind: "policy", version, tree, comment } as const;
+  const writes = [{ type: "policy", digest: tree, bytes: policy.bytes() } as const];
+  ctx.emit({ type: "append", call: null, body, before: stageCarriedOver(world), writes });
 }
 
 /** The machines of a halt for which a STAGE row has room beside its canaries. */

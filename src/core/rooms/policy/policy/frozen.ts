@@ -13,7 +13,6 @@ import { jsonSetting, settingNames } from "../../../kernel/stored-settings.ts";
 import { LivePolicy } from "../../../policy/live.ts";
 import { policyLimits, type Policy } from "../../../policy/policy.ts";
 import type { FrozenLack } from "../../../protocol/pauses.ts";
-import type { World } from "../../context.ts";
 import type { PolicyWorld } from "../world.ts";
 import { isDone } from "../rollout-acts.ts";
 import { missingFiles } from "./kept-files.ts";
@@ -90,7 +89,7 @@ function fill(entry: FrozenVersion, policy: Policy, bytes: Uint8Array): void {
   decoded.set(entry, new LivePolicy(policy, entry.version, entry.tree, entry.row, bytes));
 }
 
-function entryFor({ versions }: FrozenState, { row, version, tree }: Named, world: World): FrozenVersion {
+function entryFor({ versions }: FrozenState, { row, version, tree }: Named, world: PolicyWorld): FrozenVersion {
   const known = versions.find((one) => one.tree === tree && one.row === row && one.version === version);
   const entry = known ?? { row, version, tree, bytes: null };
   const served = [world.policy, world.rollout?.base].find((one) => one?.digest === tree);
@@ -108,7 +107,7 @@ export function onFrozenLoaded(room: PolicyRoom, bytes: Uint8Array | null, tree:
 }
 
 /** The version that a freeze names by this digest, or why this bolt cannot give it to a new machine. */
-export function frozenVersion(room: PolicyRoom, tree: string, world: World): LivePolicy | FrozenLack {
+export function frozenVersion(room: PolicyRoom, tree: string, world: PolicyWorld): LivePolicy | FrozenLack {
   if (world.rollout === null && world.policy?.digest === tree) return world.policy;
   if (room.frozen.withdrawn.includes(tree)) return "withdrawn";
   const base = world.rollout?.base;

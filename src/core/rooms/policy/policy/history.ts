@@ -59,8 +59,3 @@ export function rollbackTarget(
   const targets = history.filter(({ version }) => version === to);
   return targets.findLast((one) => one.tree === tree) ?? targets.at(-1);
 }
-
-/** The version of the next policy. */
-export function nextVersion(history: readonly { readonly version: number }[]): number {
-  return history.reduce((highest, { version }) => Math.max(highest, version), 0) + 1;
-}

@@ -6,6 +6,7 @@
 import { followedBy } from "../../../kernel/slices.ts";
 import { limitOf } from "../../../protocol/tiny-limits.ts";
 import type { World } from "../../context.ts";
+import type { PolicyWorld } from "../world.ts";
 import type { PolicyContext, PolicyRoom, ReadContinuation } from "./state.ts";
 
 const smallMax = { bytes: 131_072, machines: 2_000 } as const;
@@ -16,12 +17,12 @@ export function isLarge(world: World, ...policies: readonly Uint8Array[]): boole
 }
 
 /** The same for work that also looks at the policies which are served. */
-export function isLargeWithServed(world: World, ...policies: readonly Uint8Array[]): boolean {
+export function isLargeWithServed(world: PolicyWorld, ...policies: readonly Uint8Array[]): boolean {
   const served = [world.policy, world.rollout?.base].flatMap((one) => (one ? [one.bytes()] : []));
   return isLarge(world, ...policies, ...served);
 }
 
-export function hasLargeFleet(world: World): boolean {
+export function hasLargeFleet(world: PolicyWorld): boolean {
   return world.machines.fleets().reduce((sum, { tree }) => sum + (tree?.size ?? 0), 0) > smallMax.machines;
 }
 

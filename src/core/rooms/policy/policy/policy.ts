@@ -22,7 +22,7 @@ import { policyLimits } from "../../../policy/policy.ts";
 import type { LoadPage, SavedState, Write } from "../../../protocol/durable.ts";
 import type { PeerRequest } from "../../../protocol/peer.ts";
 import type { SignedRow } from "../../../roster/row.ts";
-import type { CallId, RoomEvent, World } from "../../context.ts";
+import type { CallId, World } from "../../context.ts";
 import type { PolicyWorld } from "../world.ts";
 import type { Room, Handlers, OutcomeHandlers } from "../../room.ts";
 import { failedWrite } from "../../storage.ts";
@@ -91,6 +91,8 @@ import { passedRollback, servedVersions, serveLive, withdrawnNumbers } from "./r
 import { splitComment } from "../../../protocol/version-comment.ts";
 import { followFreezes, frozenVersion, onFrozenLoaded, savedFrozen } from "./frozen.ts";
 import type { FrozenLack } from "../../../protocol/pauses.ts";
+import type { PolicyEvent } from "../events.ts";
+import type { Appended } from "../../spanner/events.ts";
 import { archived, archiveUnused, onArchived, onLoadedForArchive, savedArchive } from "./archive.ts";
 
 type Outcomes = OutcomeHandlers<PolicyContinuations>;
@@ -157,7 +159,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     };
   }
 
-  handlers(ctx: PolicyContext): Handlers<PolicyContinuations> {
+  handlers(ctx: PolicyContext): Handlers<PolicyContinuations, PolicyEvent> {
     const room = this.#room;
     const update = (): void => this.#update(ctx);
     return {
@@ -220,7 +222,10 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
         phase: update,
         policy: update,
         acted: ({ refusal }) => (refusal === null ? update() : undefined),
-        published: (event) => this.#onPublished(event, ctx),
+        appended: (event) => {
+          if (event.kind === "policy") this.#onPublished(event, ctx);
+          else if (event.kind === "rollout" && event.outcome.ok) update();
+        },
       },
     };
   }
@@ -419,13 +424,15 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
    * The membership room has written a POLICY row, or failed to. `call` is null for the first row, which a
    * bolt writes by itself (`publishFirst`).
    */
-  #onPublished({ call, outcome }: Extract<RoomEvent, { type: "published" }>, ctx: PolicyContext): void {
+  #onPublished({ call, outcome }: Appended, ctx: PolicyContext): void {
     if (call === null) {
       this.#room.isWritingUnasked = false;
       // It is retried at the next event; at once it would only fail again.
       if (!outcome.ok) return;
-    } else if (outcome.ok) onPublished(this.#room, call, outcome.value, ctx);
-    else onPublishFailed(this.#room, call, outcome.refusal, ctx);
+    } else if (outcome.ok) {
+      const { id, body } = outcome.value.message;
+      onPublished(this.#room, call, { row: id, version: body.kind === "policy" ? body.version : 0 }, ctx);
+    } else onPublishFailed(this.#room, call, outcome.refusal, ctx);
     this.#update(ctx);
   }
 
@@ -477,11 +484,11 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     return missingFiles(this.#room.files, tree).length > 0;
   }
 
-  baseLack(world: World): BaseLack | null {
+  baseLack(world: PolicyWorld): BaseLack | null {
     return baseLackOf(this.#room, world.rollout?.staged.base ?? null, world);
   }
 
-  frozenVersion(tree: string, world: World): LivePolicy | FrozenLack {
+  frozenVersion(tree: string, world: PolicyWorld): LivePolicy | FrozenLack {
     return frozenVersion(this.#room, tree, world);
   }
 
@@ -599,7 +606,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
   }
 }
 
-function isServed(best: PolicyVersion, { policy }: World): boolean {
+function isServed(best: PolicyVersion, { policy }: PolicyWorld): boolean {
   return policy?.digest === best.tree && policy.row === best.row && policy.version === best.version;
 }
 

@@ -10,11 +10,11 @@ import { allChangesInSlices } from "../../../policy/difference.ts";
 import { mayLeaveInSlices } from "../../../policy/leaving.ts";
 import { policyDigest } from "../../../policy/live.ts";
 import type { Policy } from "../../../policy/policy.ts";
-import type { World } from "../../context.ts";
+import type { PolicyWorld } from "../world.ts";
 import type { PolicyCache } from "./policy-cache.ts";
 import type { PublishRequest } from "./state.ts";
 
-type Served = Pick<World, "policy" | "rollout">;
+type Served = Pick<PolicyWorld, "policy" | "rollout">;
 
 /**
  * An unsigned publish or rollback loses old signatures. If authors were turned off, it gets the lists that say so,

@@ -46,7 +46,12 @@ function undoneBy(room: PolicyRoom, request: PublishRequest, world: PolicyWorld)
  * Refuses a publish if things have changed since its preview. `request.tree` is the digest of the policy that the
  * operator saw, and `request.after` that of the policy which was live then.
  */
-export function whyNotAsMeant(room: PolicyRoom, tree: string, request: PublishRequest, world: World): Refusal | null {
+export function whyNotAsMeant(
+  room: PolicyRoom,
+  tree: string,
+  request: PublishRequest,
+  world: PolicyWorld,
+): Refusal | null {
   if (!tree.startsWith(request.tree ?? "")) return planChanged("the files have changed, so nothing was published");
   const live = world.policy?.digest ?? "";
   const isChanging = room.publishing.size > 0 || room.loading !== null;

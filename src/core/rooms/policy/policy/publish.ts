@@ -41,7 +41,8 @@ import { bytesToPublish, prepareLarge } from "./preparing.ts";
 import { obstacleTo } from "./obstacles.ts";
 import { momentOf, reportOf } from "./report.ts";
 import { orderDryRun } from "./dry-run-jobs.ts";
-import { acceptedOf, historyOf, keptPolicies, nextVersion, rollbackTarget, type PolicyVersion } from "./history.ts";
+import { nextVersion } from "../../../roster/policy-numbers.ts";
+import { acceptedOf, historyOf, keptPolicies, rollbackTarget, type PolicyVersion } from "./history.ts";
 import { validPolicy } from "./policy-cache.ts";
 import { keptHistory, listedHistory, newlyPast, pastWrite } from "./past-versions.ts";
 import * as refusals from "./refusals.ts";
@@ -214,7 +215,7 @@ export function publish(
 }
 
 /** The number of the newest version, if its bytes or files have not reached this bolt yet. */
-function unseenVersion(room: PolicyRoom, world: World): number | null {
+function unseenVersion(room: PolicyRoom, world: PolicyWorld): number | null {
   const newest = acceptedOf(world, historyOf(world, room.standaloneHistory)).at(-1);
   if (newest === undefined || newest.tree === world.policy?.digest) return null;
   return room.held.has(newest.tree) && !isAwaitingFiles(room.files, newest.tree) ? null : newest.version;
@@ -293,21 +294,14 @@ function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked
   const preface = draftPreface(world.roster, required(world.self, "a member has no key"), tree, rowsAhead);
   // Without a preface, `number` claims that this bolt had `number - 1`. So one that skips numbers needs a preface too.
   const isPlain = saysNothing(preface) && number === nextVersion(history);
-  const announced = [
+  const before = [
     ...(staging === null ? [] : [staging.stage]),
     ...(isPlain ? [] : [preface]),
     ...(rollback === undefined ? [] : [{ kind: "rollback", tree, ...rollback } as const]),
   ];
-  ctx.emit({
-    type: "publish",
-    call,
-    tree,
-    bytes,
-    comment,
-    above: number - 1,
-    announced,
-    beside: firstBaseWrites(room),
-  });
+  // The bytes share the transaction of the row (PO-10).
+  const writes = [{ type: "policy", digest: tree, bytes } as const, ...firstBaseWrites(room)];
+  ctx.emit({ type: "append", call, body: { kind: "policy", version: number, tree, comment }, before, writes });
 }
 
 /** The number of the next version: above those of the history, and those that only machines have (PO-103). */
@@ -354,7 +348,7 @@ function rolloutFields(
   room: PolicyRoom,
   { tree, staging }: Checked,
   { rollback }: PublishRequest,
-  world: World,
+  world: PolicyWorld,
 ): RolloutFields {
   const waves = staging === null ? {} : { rollout: staging.preview };
   if (rollback !== undefined) {

@@ -5,6 +5,7 @@
 import type { BoltId, RowId } from "../../../kernel/id.ts";
 import { Knowledge } from "../../../roster/policy-order.ts";
 import type { World } from "../../context.ts";
+import type { PolicyWorld } from "../world.ts";
 import { mayBeServed } from "./authors.ts";
 import { treesInUse } from "./base.ts";
 import { acceptedOf, keptPolicies, treesToHold, type PolicyVersion } from "./history.ts";
@@ -26,7 +27,11 @@ export function rivalsOf(room: PolicyRoom, world: World): readonly PolicyVersion
  * The digests of the policies to fetch and keep: the last versions, older ones in use, and the last of those that were published beside
  * the newest. Only its bytes show that a version is signed, and a signed one is live however many others follow it.
  */
-export function wantedTrees(room: PolicyRoom, accepted: readonly PolicyVersion[], world: World): readonly string[] {
+export function wantedTrees(
+  room: PolicyRoom,
+  accepted: readonly PolicyVersion[],
+  world: PolicyWorld,
+): readonly string[] {
   const newest = accepted.length > keptPolicies ? accepted.at(-1) : undefined;
   const beside = newest === undefined ? [] : treesToHold(acceptedBeside(newest, world));
   return [...treesToHold(accepted), ...treesInUse(room, world), ...beside];

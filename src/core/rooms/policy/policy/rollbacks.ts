@@ -5,6 +5,7 @@
  */
 import type { LivePolicy } from "../../../policy/live.ts";
 import type { World } from "../../context.ts";
+import type { PolicyWorld } from "../world.ts";
 import { mayBeServed } from "./authors.ts";
 import { serve } from "./base.ts";
 import { acceptedOf, historyOf, keptPolicies, type PolicyVersion } from "./history.ts";
@@ -78,7 +79,7 @@ export function withdrawnNumbers(room: PolicyRoom, world: World): readonly numbe
 export function passedRollback(
   accepted: readonly PolicyVersion[],
   isReady: (tree: string) => boolean,
-  { policy }: World,
+  { policy }: PolicyWorld,
 ): PolicyVersion | undefined {
   const at = accepted.findLastIndex(({ row, version }) => row === policy?.row && version === policy.version);
   return at < 0

@@ -32,6 +32,7 @@ import { recentVersions, servedVersions, withdrawalsIn } from "./rollbacks.ts";
 import type { PolicyContext, PolicyRoom, StacksBase } from "./state.ts";
 import { countingVersions } from "./versions.ts";
 import { splitComment } from "../../../protocol/version-comment.ts";
+import type { PolicyWorld } from "../world.ts";
 
 const baseForm: Form<StacksBase> = recordForm<StacksBase>({
   rows: listForm(isText),
@@ -152,7 +153,7 @@ export function noteForgottenSince(room: PolicyRoom, { rows }: StacksBase, ctx: 
 export function publishedElsewhere(
   room: PolicyRoom,
   { isRemote, sent }: PublishOptions,
-  world: World,
+  world: PolicyWorld,
 ): Elsewhere | null {
   // Older software kept no base. Refusing on a guess would block the first publish after an upgrade.
   if (room.base === null) return null;

@@ -21,7 +21,6 @@ import type { AfterHalt, RolloutPreview } from "../../../protocol/rollouts.ts";
 import { nameOf } from "../../../roster/names.ts";
 import { rolloutRowLimits, shortKey, type Stage } from "../../../roster/rollout-rows.ts";
 import type { PausesView } from "../../../protocol/pauses.ts";
-import type { World } from "../../context.ts";
 import type { PolicyWorld } from "../world.ts";
 import { lastDeparted } from "../../spanner/gone-bolts.ts";
 import { isDone } from "../rollout-acts.ts";
@@ -39,7 +38,7 @@ import { listedBy } from "./census.ts";
 const namedMax = 10;
 
 /** The version that this bolt gives to machines outside a rollout's waves. */
-function servedBase({ rollout, policy }: World): LivePolicy | null {
+function servedBase({ rollout, policy }: PolicyWorld): LivePolicy | null {
   return rollout === null ? policy : rollout.base;
 }
 

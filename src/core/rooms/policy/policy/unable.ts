@@ -19,12 +19,12 @@ import { cratesOf, declaredIn } from "../../../policy/live.ts";
 import type { Policy, PolicyLine } from "../../../policy/policy.ts";
 import { kindOf, resourceId, type Resource } from "../../../policy/resource.ts";
 import type { UnableMachines } from "../../../protocol/policy.ts";
-import type { World } from "../../context.ts";
 import { assertionNeeds, assertionOf, assertionsLevel } from "../../../policy/assertion.ts";
 import { fillText, unescapeBraces } from "../../../policy/fill.ts";
 import { hidePrivateKeys } from "../../../policy/private-keys.ts";
 import { invariant } from "../../../kernel/assert.ts";
 import type { ListedFleet } from "../../../protocol/machines.ts";
+import type { PolicyWorld } from "../world.ts";
 
 const namedMax = 5;
 const groupsMax = 20;
@@ -47,7 +47,7 @@ interface Lacking {
 type Group = Pick<UnableMachines, "system" | "needs"> & { readonly ids: Set<string>; readonly machines: Set<Hostname> };
 
 /** Takes the snapshot now, and returns the work; null if no resource needs anything. */
-export function unableReport(policy: Policy, world: World): Sliced<Report> | null {
+export function unableReport(policy: Policy, world: PolicyWorld): Sliced<Report> | null {
   const mayFail = (one: Resource): boolean => (kindOf(one).needs ?? assertionOf(one)) !== undefined;
   if (!policy.crates.some(({ resources }) => resources.some(mayFail))) return null;
   return findUnable(policy, world.machines.fleets());

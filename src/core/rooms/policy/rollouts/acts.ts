@@ -27,7 +27,8 @@ const machineBytes = 34;
 
 export function writeAct({ room, rollout, world }: Scene, act: Act, call: CallId | null, ctx: RolloutsContext): void {
   const of = rollout.key;
-  if (rollout.version.row !== null) return ctx.emit({ type: "act", call, body: { kind: "rollout", of, act } });
+  if (rollout.version.row !== null)
+    return ctx.emit({ type: "append", call, body: { kind: "rollout", of, act }, isUrgent: true });
   const { state } = room;
   const all = state.writtenActs.length > 0 ? state.writtenActs : state.standaloneActs;
   const own = all.filter((one) => one.of === of);

@@ -9,13 +9,13 @@ import { listForm, nullableForm } from "../../../kernel/json-form.ts";
 import { jsonSetting, settingNames, settingPrefixes } from "../../../kernel/stored-settings.ts";
 import type { Draft, Write } from "../../../protocol/durable.ts";
 import { encodeReport } from "../../../protocol/rollout-reports.ts";
-import type { WaitingCheckIn } from "../../context.ts";
 import { noRoles, noSuspects, type RolloutsContext, type RolloutsState } from "./state.ts";
 import { readPage, storedPart, watchOf, type StoredWatch } from "./stored-watch.ts";
 import { markSaved, touch } from "./marks.ts";
 import { becomeSilent } from "./transitions.ts";
 import type { Watch } from "./watch-state.ts";
 import { recordedActForm } from "../../../fleet-model/stored-versions.ts";
+import type { WaitingCheckIn } from "../../fleet/events.ts";
 import { progressForm } from "./stored-progress.ts";
 
 const pageSetting = (page: number): string => `${settingPrefixes.watches}${page}`;

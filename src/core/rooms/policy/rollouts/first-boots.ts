@@ -15,6 +15,7 @@ import type { Run } from "../../../fleet-model/run.ts";
 import { cover } from "../../../kernel/coverage.ts";
 import { roleOf } from "../../../pattern/ephemeral.ts";
 import type { World } from "../../context.ts";
+import type { PolicyWorld } from "../world.ts";
 import { isLeftOut, openWaves } from "./gate.ts";
 import { addTo, countsOf } from "./roles.ts";
 import type { Scene } from "./rollout.ts";
@@ -104,7 +105,7 @@ function mayRepeat({ at }: FailedBoot, { now, config }: World): boolean {
 }
 
 /** Remembers, also between rollouts, in what a role's first boot fails on a catalog. What a quick repeat mends is forgotten. */
-export function noteEarlyRun(state: RolloutsState, machine: RolloutMachine, run: Run, world: World): void {
+export function noteEarlyRun(state: RolloutsState, machine: RolloutMachine, run: Run, world: PolicyWorld): void {
   const { envoy, hostname } = machine;
   const { fingerprint } = run;
   const own = state.failedBoots.find((one) => one.envoy === envoy && mayRepeat(one, world));

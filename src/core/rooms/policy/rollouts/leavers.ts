@@ -4,7 +4,6 @@
  */
 import type { EnvoyId } from "../../../kernel/id.ts";
 import { cover } from "../../../kernel/coverage.ts";
-import type { World } from "../../context.ts";
 import type { PolicyWorld } from "../world.ts";
 import { dropWatch } from "./disk.ts";
 import { rolloutIn, sceneOf, type Scene } from "./rollout.ts";
@@ -31,7 +30,7 @@ function awaitsSubstitute(scene: Scene, envoy: EnvoyId): boolean {
   return waiter !== undefined && isUnprovedCanary(scene, waiter.hostname) && scene.rollout.hasBudgets;
 }
 
-export function onSignedOff(room: RolloutsRoom, envoy: EnvoyId, world: World): void {
+export function onSignedOff(room: RolloutsRoom, envoy: EnvoyId, world: PolicyWorld): void {
   const { state } = room;
   const watch = state.watches.get(envoy);
   if (watch === undefined) return;

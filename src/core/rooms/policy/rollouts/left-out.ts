@@ -113,7 +113,7 @@ export function missingInFleet(
  * A bolt that was dead at the finish still has the machines as pending that have run the version at another since. They
  * may be back at that bolt by now. One that has never left it did lack the version at the finish, and stays named.
  */
-function withoutAdopted(list: MissingMachines, bolt: BoltId, { machines, policy }: World): MissingMachines {
+function withoutAdopted(list: MissingMachines, bolt: BoltId, { machines, policy }: PolicyWorld): MissingMachines {
   if (policy === null || list.first.every(({ why }) => why !== "pending")) return list;
   const fleets = machines.fleets();
   const hasRun = (hostname: Hostname): boolean =>
@@ -127,6 +127,6 @@ function withoutAdopted(list: MissingMachines, bolt: BoltId, { machines, policy 
   return { machines: list.machines - list.first.length + first.length, first };
 }
 
-function mayHaveMachines(bolt: BoltId, world: World): boolean {
+function mayHaveMachines(bolt: BoltId, world: PolicyWorld): boolean {
   return whyGone(bolt, world) === null ? world.machines.at(bolt)?.size !== 0 : world.machines.unservedAt(bolt) !== null;
 }

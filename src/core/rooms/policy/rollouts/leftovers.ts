@@ -4,7 +4,8 @@
  * switched off, and pass its wave.
  */
 import { after, ofMs } from "../../../kernel/time.ts";
-import type { RoomEvent, World } from "../../context.ts";
+import type { PolicyEvent } from "../events.ts";
+import type { PolicyWorld } from "../world.ts";
 import { dropAllWatches, dropWatch } from "./disk.ts";
 import type { RolloutsRoom, RolloutsState } from "./state.ts";
 import { beginAttempt } from "./transitions.ts";
@@ -13,7 +14,7 @@ import { beginAttempt } from "./transitions.ts";
 const saveDelay = ofMs(5_000);
 
 /** Drops all other watches at the end of a rollout. */
-export function keepLeftovers({ state, machines }: RolloutsRoom, { policy }: World): void {
+export function keepLeftovers({ state, machines }: RolloutsRoom, { policy }: PolicyWorld): void {
   const kept = [...state.watches.values()].filter(
     ({ envoy, hostname, given, phase }) =>
       phase.is !== "healthy" &&
@@ -29,8 +30,8 @@ export function keepLeftovers({ state, machines }: RolloutsRoom, { policy }: Wor
 
 export function onLeftoverHeard(
   state: RolloutsState,
-  { envoy, shown, given }: Extract<RoomEvent, { type: "heard" }>,
-  { now, policy }: World,
+  { envoy, shown, given }: Extract<PolicyEvent, { type: "heard" }>,
+  { now, policy }: PolicyWorld,
 ): void {
   const watch = state.watches.get(envoy);
   if (watch === undefined) return;

@@ -88,7 +88,7 @@ export class Rollout {
 
 const made = new WeakMap<ServedRollout, Rollout>();
 
-export function rolloutIn({ rollout, policy }: World): Rollout | null {
+export function rolloutIn({ rollout, policy }: PolicyWorld): Rollout | null {
   if (rollout === null || policy === null) return null;
   const known = made.get(rollout) ?? new Rollout(rollout, policy);
   made.set(rollout, known);

@@ -22,11 +22,12 @@ import type {
 import { required } from "../../../kernel/assert.ts";
 import { clonePlain } from "../../../kernel/collections.ts";
 import type { EnvoyId, RowId } from "../../../kernel/id.ts";
+import type { Refusal } from "../../../kernel/refusal.ts";
 import type { Deadline } from "../../../kernel/time.ts";
 import type { Hostname } from "../../../pattern/hostname.ts";
 import { isStuck, type RolloutBrief, type RolloutStatus } from "../../../protocol/rollouts.ts";
 import { accepts } from "../../accepted-bolts.ts";
-import type { CallId, RoomEvent, World } from "../../context.ts";
+import type { CallId, World } from "../../context.ts";
 import type { PolicyWorld } from "../world.ts";
 import { keyOf, ordersOf } from "../rollout-acts.ts";
 import type { Handlers, Room } from "../../room.ts";
@@ -63,6 +64,7 @@ import { markNewcomer, putInWave } from "./marks.ts";
 import { failureOf, troubleOf } from "./watch-state.ts";
 import { waveOfWatch } from "./watch.ts";
 import { offerOf } from "../../confirming.ts";
+import type { PolicyEvent } from "../events.ts";
 
 /** What this room reads of the policy room. */
 export interface History {
@@ -88,7 +90,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     return savedState(settings);
   }
 
-  handlers(ctx: RolloutsContext): Handlers<RolloutsContinuations> {
+  handlers(ctx: RolloutsContext): Handlers<RolloutsContinuations, PolicyEvent> {
     const room = this.#room;
     const { state } = room;
     const { world } = ctx;
@@ -169,7 +171,10 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
         forgotten: ({ envoys }) => onForgotten(room, envoys, world),
         reported: (event) => this.#onRun(event, world),
         downloading: ({ envoy }) => onDownloading(state, envoy, world),
-        acted: (event) => this.#onActed(event, ctx),
+        acted: ({ call, refusal }) => this.#onActed(call, refusal, ctx),
+        appended: ({ call, kind, outcome }) => {
+          if (kind === "rollout") this.#onActed(call, outcome.ok ? null : outcome.refusal, ctx);
+        },
       },
     };
   }
@@ -255,18 +260,18 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
   }
 
   /** The newest version, if it goes in waves and its content is still on its way to this bolt, or lost. */
-  #unserved(world: World): { readonly unserved?: number } {
+  #unserved(world: PolicyWorld): { readonly unserved?: number } {
     const newest = this.#history.recent(world).at(-1);
     return newest?.stage === undefined || newest.tree === world.policy?.digest ? {} : { unserved: newest.version };
   }
 
   /** Drops what followed from the rows. */
-  #forget(world: World): void {
+  #forget(world: PolicyWorld): void {
     Object.assign(this.#room.derived, { orders: null, silenced: null, open: null });
     this.#reconsider(world);
   }
 
-  #reconsider(world: World): void {
+  #reconsider(world: PolicyWorld): void {
     if (world.rollout !== null) roundSoon(this.#room.state, world);
   }
 
@@ -349,7 +354,10 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     save(state, ctx);
   }
 
-  #onCheckIn({ call, envoy, details, offer }: Extract<RoomEvent, { type: "checked-in" }>, ctx: RolloutsContext): void {
+  #onCheckIn(
+    { call, envoy, details, offer }: Extract<PolicyEvent, { type: "checked-in" }>,
+    ctx: RolloutsContext,
+  ): void {
     const { state, machines } = this.#room;
     const scene = sceneOf(this.#room, ctx.world);
     const machine = machines.get(envoy);
@@ -360,7 +368,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     save(state, ctx);
   }
 
-  #onRun({ envoy, run, before }: Extract<RoomEvent, { type: "reported" }>, world: PolicyWorld): void {
+  #onRun({ envoy, run, before }: Extract<PolicyEvent, { type: "reported" }>, world: PolicyWorld): void {
     const { state, machines } = this.#room;
     const machine = machines.get(envoy);
     state.downloads.delete(envoy);
@@ -379,7 +387,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     roundSoon(state, world);
   }
 
-  #onActed({ call, refusal }: Extract<RoomEvent, { type: "acted" }>, ctx: RolloutsContext): void {
+  #onActed(call: CallId | null, refusal: Refusal | null, ctx: RolloutsContext): void {
     const { state } = this.#room;
     if (call === null) {
       state.isActing = false;

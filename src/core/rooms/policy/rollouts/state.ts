@@ -5,13 +5,14 @@ import type { Micros } from "../../../kernel/time.ts";
 import type { Hostname } from "../../../pattern/hostname.ts";
 import type { Progress, Report, SignedReport } from "../../../protocol/rollout-reports.ts";
 import type { MissingMachines, RolloutStatus, WaveCounts } from "../../../protocol/rollouts.ts";
-import type { CallId, WaitingCheckIn } from "../../context.ts";
+import type { CallId } from "../../context.ts";
 import type { PolicyRoomContext } from "../world.ts";
 import type { Orders } from "../rollout-acts.ts";
 import type { ReportedFleetOf } from "../../../protocol/machines.ts";
 import type { Watch } from "./watch-state.ts";
 import type { RoleCounts, RolesReport, RolesOutcome } from "../../../protocol/rollout-roles.ts";
 import type { CarriedOut } from "../../confirming.ts";
+import type { WaitingCheckIn } from "../../fleet/events.ts";
 
 /** The two budgets, named as the counts of a report in which their machines stand. */
 export const suspicions = ["failed", "silent"] as const;

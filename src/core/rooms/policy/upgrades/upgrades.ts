@@ -22,8 +22,10 @@ import { after, ofMs, type Micros } from "../../../kernel/time.ts";
 import type { FileOutcome, FilePartRequest } from "../../../protocol/files.ts";
 import type { UpgradeOrder, UpgradeReport, UpgradeRequest } from "../../../protocol/upgrades.ts";
 import { findBolt, ownName } from "../../../roster/names.ts";
-import { noAnswerText, type CallId, type CallOutcome, type RoomContext, type World } from "../../context.ts";
+import { noAnswerText, type CallId, type CallOutcome } from "../../context.ts";
 import type { Handlers, Room } from "../../room.ts";
+import type { PolicyEvent } from "../events.ts";
+import type { PolicyRoomContext, PolicyWorld } from "../world.ts";
 
 interface Upgrade extends UpgradeOrder {
   /** When it began, or its agent last asked for a part further on in the program. That part begins at `askedFrom`. */
@@ -47,7 +49,7 @@ interface Continuations {
     | { readonly type: "part"; readonly call: CallId };
 }
 
-type Context = RoomContext<Continuations>;
+type Context = PolicyRoomContext<Continuations>;
 
 const callTimeout = ofMs(10_000);
 const notConnected = "its agent is not connected";
@@ -75,7 +77,7 @@ export class Upgrades implements Room<Continuations, UpgradesState> {
     this.#upgrades = clonePlain(state);
   }
 
-  handlers(ctx: Context): Handlers<Continuations> {
+  handlers(ctx: Context): Handlers<Continuations, PolicyEvent> {
     return {
       admin: { upgrades: (request, call) => this.#route(call, request, ctx) },
       member: { upgrades: ({ order }, call) => this.#answer(call, order, ctx) },
@@ -186,7 +188,7 @@ export class Upgrades implements Room<Continuations, UpgradesState> {
     ctx.respond(call, { type: "upgrade", version, ...program, signing: upgrade.signing });
   }
 
-  #underWay(envoy: EnvoyId, world: World): Upgrade | undefined {
+  #underWay(envoy: EnvoyId, world: PolicyWorld): Upgrade | undefined {
     const upgrade = this.#upgrades.get(envoy);
     if (upgrade !== undefined) settle(upgrade, world);
     return upgrade?.state === "started" ? upgrade : undefined;
@@ -194,7 +196,7 @@ export class Upgrades implements Room<Continuations, UpgradesState> {
 }
 
 /** Ends an upgrade that has succeeded or timed out. It runs on each read, so check-ins and timers need no hook. */
-function settle(upgrade: Upgrade, world: World): void {
+function settle(upgrade: Upgrade, world: PolicyWorld): void {
   if (upgrade.state !== "started") return;
   const where = world.whereaboutsOf(upgrade);
   if (where.type !== "here") {

@@ -13,6 +13,7 @@ import type { BoltId } from "../../../kernel/id.ts";
 import { after, earliest, micros, toMs, type Micros } from "../../../kernel/time.ts";
 import type { PeerReply } from "../../../protocol/peer.ts";
 import type { CallOutcome, World } from "../../context.ts";
+import type { SpannerWorld } from "../world.ts";
 import { ageOf, intervalOf, isSeated, jittered, sendsBeacons, staleAfter } from "./peer.ts";
 import { hearsByMulticast, reportHearing } from "./links.ts";
 import {
@@ -163,7 +164,7 @@ export function checkBy(state: GossipState, at: Micros): void {
 }
 
 /** Answers `newest-beacon` with a fresh beacon of this bolt, or with the newest one of a peer and its age. */
-export function answerBeaconOf(room: GossipRoom, author: BoltId, world: World): PeerReply {
+export function answerBeaconOf(room: GossipRoom, author: BoltId, world: SpannerWorld): PeerReply {
   if (author === world.self) {
     return { type: "beacon", beacon: null, fresh: nextBeacon(room, world), heldMs: 0 };
   }

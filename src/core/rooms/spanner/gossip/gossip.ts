@@ -16,7 +16,7 @@ import type { Beacon, SignedBeacon } from "../../../protocol/fleet.ts";
 import type { AddressHint, PeerNotification } from "../../../protocol/peer.ts";
 import type { Room, Handlers, EventHandlers } from "../../room.ts";
 import type { Silence, StatusReport } from "../../../protocol/status.ts";
-import type { CallOutcome, RoomEvent, World } from "../../context.ts";
+import type { CallOutcome, World } from "../../context.ts";
 import { ageOf, highWaterOf, sendsBeacons, staleAfter, writeHighWater } from "./peer.ts";
 import { heldUs, onBeacon, onOwnBeacon } from "./received-beacons.ts";
 import { onExchangeNotStored, onExchangeReply, onExchangeStored, onExchangesDue } from "./exchange.ts";
@@ -63,6 +63,7 @@ import {
 } from "./own-beacons.ts";
 import { hasPeers } from "../../../roster/pairs.ts";
 import type { DiskReport } from "../../../protocol/disk.ts";
+import type { SpannerEvent } from "../events.ts";
 import { onDiskReport } from "./disk-reports.ts";
 
 /** A received message; `from` is the bolt at the other end of a stream. */
@@ -266,7 +267,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
     return { silentUs, staleUs: staleAfter(peer, world), isHeard: peer.newest !== null };
   }
 
-  handlers(ctx: GossipContext): Handlers<GossipContinuations> {
+  handlers(ctx: GossipContext): Handlers<GossipContinuations, SpannerEvent> {
     const room = this.#room;
     return {
       ...peerHandlers(room, ctx),
@@ -311,7 +312,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
       requestExchange(room, continuation.from, micros(0), ctx);
   }
 
-  #eventHandlers(ctx: GossipContext): EventHandlers {
+  #eventHandlers(ctx: GossipContext): EventHandlers<SpannerEvent> {
     const room = this.#room;
     const announce = (): void => {
       this.#followRoster(ctx);
@@ -361,7 +362,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
     }
   }
 
-  #onMerged(event: Extract<RoomEvent, { type: "merged" }>, ctx: GossipContext): void {
+  #onMerged(event: Extract<SpannerEvent, { type: "merged" }>, ctx: GossipContext): void {
     const room = this.#room;
     ownDigest(room.state.exchanges, ctx.world);
     if (event.rows.length > 0) this.#followRoster(ctx);

@@ -13,6 +13,7 @@ import type { BoltId } from "../../../kernel/id.ts";
 import { after, micros, toMs } from "../../../kernel/time.ts";
 import type { Beacon } from "../../../protocol/fleet.ts";
 import type { World } from "../../context.ts";
+import type { SpannerWorld } from "../world.ts";
 import { jittered, sendsBeacons } from "./peer.ts";
 import { gossipSpans, type GossipRoom, type GossipContext, type BeaconSender } from "./state.ts";
 import { announceAddresses } from "./new-addresses.ts";
@@ -115,7 +116,7 @@ function streamReceivers({ state }: GossipRoom, world: World): BoltId[] {
 }
 
 /** Builds a beacon with the next number; null while this bolt may not send any. */
-export function nextBeacon({ state }: GossipRoom, world: World): Beacon | null {
+export function nextBeacon({ state }: GossipRoom, world: SpannerWorld): Beacon | null {
   const { sender } = state;
   const { genesis } = world.roster.view();
   const { reservation } = sender;

@@ -13,8 +13,9 @@ import type { SignedRow } from "../../../roster/row.ts";
 import type { SignedBeacon } from "../../../protocol/fleet.ts";
 import type { AddressHint } from "../../../protocol/peer.ts";
 import type { BeaconSource } from "../../../protocol/status.ts";
-import type { CallId, RoomContext } from "../../context.ts";
+import type { CallId } from "../../context.ts";
 import type { ShownRemoval } from "../../../roster/shown-removal.ts";
+import type { SpannerContext } from "../world.ts";
 
 /** The time for which a silent foreign spanner is still shown. */
 export const foreignFor: Micros = ofMs(300_000);
@@ -274,7 +275,7 @@ export interface GossipContinuations {
 }
 export type GossipContinuation = GossipContinuations[keyof GossipContinuations];
 
-export type GossipContext = RoomContext<GossipContinuations>;
+export type GossipContext = SpannerContext<GossipContinuations>;
 
 /** The state, and for the keyring the high-water marks of this bolt and of all bolts with a seat. */
 export interface GossipRoom {

@@ -30,6 +30,7 @@ import {
   untoldWitnesses,
 } from "./witnesses.ts";
 import type { World } from "../../context.ts";
+import type { SpannerEvent } from "../events.ts";
 import { alarmedNames, savedAlarms } from "./alarms.ts";
 
 type Outcomes = OutcomeHandlers<JournalContinuations>;
@@ -58,7 +59,7 @@ export class Journal implements Room<JournalContinuations, JournalState> {
     };
   }
 
-  handlers(ctx: JournalContext): Handlers<JournalContinuations> {
+  handlers(ctx: JournalContext): Handlers<JournalContinuations, SpannerEvent> {
     const state = this.#state;
     const tell = (): void => tellHead(state, this.#head(), ctx);
     return {

@@ -15,7 +15,12 @@ import {
   type EnvoyMatch,
   type SoughtEnvoy,
 } from "../../../protocol/journal-search.ts";
-import { journalLimits, type EntryReport, type JournalListRequest, type JournalQuery } from "../../../protocol/journal.ts";
+import {
+  journalLimits,
+  type EntryReport,
+  type JournalListRequest,
+  type JournalQuery,
+} from "../../../protocol/journal.ts";
 import { lacksPersonId } from "../../../protocol/sign-ins.ts";
 import type { World } from "../../context.ts";
 import { boltName, chosenBolts, type Search } from "./state.ts";

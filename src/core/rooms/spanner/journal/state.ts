@@ -17,9 +17,10 @@ import type {
 import type { EndSignIns } from "../../../protocol/sign-ins.ts";
 import { findBolt, nameOf, ownName } from "../../../roster/names.ts";
 import type { Leave } from "../../../roster/row.ts";
-import type { CallId, RoomContext, World } from "../../context.ts";
+import type { CallId, World } from "../../context.ts";
 import type { MemberReply } from "../../gather.ts";
 import { formerBolts } from "../keepers.ts";
+import type { SpannerContext } from "../world.ts";
 import type { OwnReplica, Replicas } from "./replicas.ts";
 
 export interface JournalState {
@@ -160,7 +161,7 @@ export interface JournalContinuations {
     | HandingOn;
 }
 
-export type JournalContext = RoomContext<JournalContinuations>;
+export type JournalContext = SpannerContext<JournalContinuations>;
 
 /**
  * The named bolt and the former ones that had its name, or all bolts that are or were members. A server outside of a

@@ -5,7 +5,13 @@
  * ancestors, so every bolt cuts the same pages, and each page may come from a different bolt. A member that has
  * lost its database gets all rows: otherwise it would continue its own log from the middle and fork it (AD-29).
  */
-import { refundLimit, takeFromLimit, rateLimitWait, type RateLimit, type RateLimits } from "../../../kernel/rate-limit.ts";
+import {
+  refundLimit,
+  takeFromLimit,
+  rateLimitWait,
+  type RateLimit,
+  type RateLimits,
+} from "../../../kernel/rate-limit.ts";
 import type { RowId } from "../../../kernel/id.ts";
 import { refused, type Outcome, type Refusal } from "../../../kernel/refusal.ts";
 import { secondUs, type Micros } from "../../../kernel/time.ts";
@@ -107,30 +113,26 @@ export function returnAttempt(attempts: RateLimits, source: string): void {
 }
 
 /**
- * The rate limit on this bolt's rows of the kinds that are not urgent, listed in `canWait` (AD-22, T25). It is half the
+ * The rate limit on this bolt's rows of the kinds that are not urgent, by `canWait` (AD-22, T25). It is half the
  * rate at which other bolts accept one author's rows (BO-12), so joins and removals always have room and no honest bolt
  * is throttled. The burst allows a thousand invites and as many pins.
  */
 export const statementPace: RateLimit = { burst: 2_048, every: 2 * secondUs, namesMax: 1 };
 
-const canWait: ReadonlySet<LogOrder["type"]> = new Set([
-  "mint",
-  "revoke",
-  "pin",
-  "claim",
-  "policy",
-  "standby",
-  "pause",
-]);
+function canWait(order: LogOrder): boolean {
+  if (order.type === "append") return order.isUrgent !== true;
+  return ["mint", "revoke", "pin", "claim", "standby"].includes(order.type);
+}
+
 const own = "own";
 
 /** Refuses an order that exceeds that limit; null when it may be written. */
 export function checkPace(order: LogOrder, { statements }: MembershipState, now: Micros): Outcome<never> | null {
-  const waitUs = canWait.has(order.type) ? rateLimitWait(statements, own, statementPace, now) : 0;
+  const waitUs = canWait(order) ? rateLimitWait(statements, own, statementPace, now) : 0;
   return waitUs === 0 ? null : refused(refusals.tooManyStatements(Math.ceil(waitUs / secondUs)));
 }
 
 /** Counts an order whose row is about to be written. */
 export function countStatement(order: LogOrder, { statements }: MembershipState, now: Micros): void {
-  if (canWait.has(order.type)) takeFromLimit(statements, own, statementPace, now);
+  if (canWait(order)) takeFromLimit(statements, own, statementPace, now);
 }

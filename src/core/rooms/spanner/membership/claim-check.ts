@@ -17,6 +17,7 @@ import { joinBytesMax, memberLimit, rowLimits, type MemberDetails, type SignedRo
 import type { Member, RosterView, Invite } from "../../../roster/view.ts";
 import type { World } from "../../context.ts";
 import { whyNoWrites } from "../../storage.ts";
+import type { SpannerWorld } from "../world.ts";
 import { whyVoidByRestart, whyVoidByRoster } from "./invite-state.ts";
 import * as refusals from "./refusals.ts";
 import { claimInvalid } from "./refusals.ts";
@@ -44,7 +45,7 @@ export function isReturn({ genesis, mint }: Pick<JoinClaim, "genesis" | "mint">)
 }
 
 /** Checks a claim whose signatures are already verified. */
-export function checkClaim(claim: JoinClaim, world: World, neighbors: Neighbors): Verdict {
+export function checkClaim(claim: JoinClaim, world: SpannerWorld, neighbors: Neighbors): Verdict {
   const view = world.roster.view();
   if (view.genesis === null || claim.genesis !== view.genesis) {
     return rejected(
@@ -69,7 +70,12 @@ function rejected(refusal: Refusal, row: SignedRow | null = null): Verdict {
 }
 
 /** The verdict on a key that is or was a member: the row that admitted it, or a refusal. Null for any other key. */
-function knownKeyVerdict(claim: JoinClaim, view: RosterView, invite: Invite | undefined, world: World): Verdict | null {
+function knownKeyVerdict(
+  claim: JoinClaim,
+  view: RosterView,
+  invite: Invite | undefined,
+  world: SpannerWorld,
+): Verdict | null {
   const removal = removalOf(claim.key, world);
   if (removal !== undefined) return rejected(refusals.removedKey(claim.key), removal);
   const member = view.byId.get(claim.key);

@@ -26,6 +26,7 @@ import * as refusals from "./refusals.ts";
 import { isMember } from "./own-phase.ts";
 import { queueRow, type MembershipState, type MembershipContext, type MembershipRoom, type LogOrder } from "./state.ts";
 import { offerOf } from "../../confirming.ts";
+import type { SpannerWorld } from "../world.ts";
 
 type ClaimOrder = Extract<LogOrder, { type: "claim" }>;
 
@@ -43,12 +44,12 @@ export function claimConfigured(room: MembershipRoom, ctx: MembershipContext): v
 }
 
 /** Patterns in server.yaml mean nothing to a standalone server, also in a pair. */
-function claimsPatterns(world: World): boolean {
+function claimsPatterns(world: SpannerWorld): boolean {
   return world.config.mode === "spanner" && isMember(world);
 }
 
 /** The name and patterns in effect: the roster's once other bolts were admitted, otherwise those of server.yaml. */
-export function claimInUse(world: World): { readonly name: string; readonly patterns: readonly string[] } {
+export function claimInUse(world: SpannerWorld): { readonly name: string; readonly patterns: readonly string[] } {
   const { name, patterns } = world.config;
   const isAmongOthers = isMember(world) && world.roster.view().admitted.length > 1;
   return isAmongOthers ? { name: ownName(world), patterns: ownClaim(world).patterns } : { name, patterns };
@@ -135,7 +136,7 @@ export function claimRows({ wanted }: ClaimOrder, claim: Claim, world: World): r
 }
 
 /** The CLAIM to write, checked again. */
-export function draftClaim(order: ClaimOrder, room: MembershipRoom, world: World): Outcome<Claim> {
+export function draftClaim(order: ClaimOrder, room: MembershipRoom, world: SpannerWorld): Outcome<Claim> {
   if (!isMember(world)) return refused(refusals.notAMember(world.phase));
   const refusal = newClaimRefusal(order.wanted, room, world);
   // The claim at a start has no operator who could retry it. So it is not refused just because this bolt is waiting for
@@ -180,7 +181,7 @@ export function onPin(
 
 function checkPin(
   { hostname: text, to }: { readonly hostname: string; readonly to: string | null },
-  world: World,
+  world: SpannerWorld,
 ): Outcome<{ readonly hostname: Hostname; readonly bolt: BoltId | null }> {
   if (!isMember(world)) return refused(refusals.notAMember(world.phase));
   const hostname = parseHostname(text);

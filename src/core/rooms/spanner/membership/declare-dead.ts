@@ -41,6 +41,7 @@ import {
 } from "./state.ts";
 import { whyPairFull } from "./pairing.ts";
 import { offerOf } from "../../confirming.ts";
+import type { SpannerWorld } from "../world.ts";
 
 type TakeoverOrder = Extract<LogOrder, { type: "takeover" }>;
 type ReturnOrder = Extract<LogOrder, { type: "return" }>;
@@ -68,7 +69,7 @@ export function onTakeover(
   startProbe(call, target, dryRun, ctx);
 }
 
-function checkTarget(text: string, room: MembershipRoom, world: World): Outcome<Member> {
+function checkTarget(text: string, room: MembershipRoom, world: SpannerWorld): Outcome<Member> {
   if (!isMember(world)) return refused(refusals.notAMember(world.phase));
   const noWrites = whyNoWrites(world);
   if (noWrites !== null) return refused(noWrites);
@@ -145,7 +146,7 @@ export function onProbed(
 }
 
 /** The TAKEOVER to write. The checks are repeated, because the target may have sent a beacon meanwhile. */
-export function draftTakeover({ target }: TakeoverOrder, room: MembershipRoom, world: World): Outcome<Takeover> {
+export function draftTakeover({ target }: TakeoverOrder, room: MembershipRoom, world: SpannerWorld): Outcome<Takeover> {
   const member = world.roster.view().byId.get(target);
   if (member === undefined) return refused(refusals.keyUnknown(target));
   const refusal = isMember(world) ? aliveRefusal(member, room, world) : refusals.notAMember(world.phase);
@@ -193,7 +194,7 @@ function beginReturn(requester: Requester, dryRun: boolean, room: MembershipRoom
 }
 
 /** The RETURN to write. */
-export function draftReturn(world: World): Outcome<Return> {
+export function draftReturn(world: SpannerWorld): Outcome<Return> {
   const self = required(world.self, "a returning bolt has no key");
   if (!isMember(world)) return refused(refusals.notAMember(world.phase));
   const noWrites = whyNoWrites(world);

@@ -25,6 +25,7 @@ import * as refusals from "./refusals.ts";
 import { isMember, standingOf } from "./own-phase.ts";
 import { queueRow, type MembershipContext, type MembershipRoom, type LogOrder } from "./state.ts";
 import { hasPeers } from "../../../roster/pairs.ts";
+import type { SpannerWorld } from "../world.ts";
 import { ownSpannerId } from "./pairing.ts";
 
 type InitRequest = Extract<AdminRequest, { type: "init" }>;
@@ -50,7 +51,7 @@ export function onInit(call: CallId, request: InitRequest, room: MembershipRoom,
   ctx.draw("recovery-key", { type: "recovery-key", call });
 }
 
-function foundingRefusal(room: MembershipRoom, world: World): Refusal | null {
+function foundingRefusal(room: MembershipRoom, world: SpannerWorld): Refusal | null {
   const { change } = room.state;
   if (change.phase !== "idle") return refusals.changeUnderWay(change.phase);
   const { phase } = standingOf(world);

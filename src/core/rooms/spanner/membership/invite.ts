@@ -32,6 +32,7 @@ import {
 } from "./state.ts";
 import { ownSpannerId, whyPairFull } from "./pairing.ts";
 import { offerOf } from "../../confirming.ts";
+import type { SpannerWorld } from "../world.ts";
 
 type MintOrder = Extract<LogOrder, { type: "mint" }>;
 type RevokeOrder = Extract<LogOrder, { type: "revoke" }>;
@@ -65,7 +66,7 @@ function ttlRefusal(ttlMs: number): Refusal | null {
   };
 }
 
-function mintRefusal(bound: InviteBound | null, room: MembershipRoom, world: World): Refusal | null {
+function mintRefusal(bound: InviteBound | null, room: MembershipRoom, world: SpannerWorld): Refusal | null {
   if (!isMember(world)) return refusals.notAMember(world.phase);
   const refusal = whyPairFull(world) ?? whyNoWrites(world);
   if (refusal !== null) return refusal;
@@ -116,7 +117,7 @@ export function onTokenKey(
 }
 
 /** The MINT to write. */
-export function draftMint(order: MintOrder, room: MembershipRoom, world: World): Outcome<Mint> {
+export function draftMint(order: MintOrder, room: MembershipRoom, world: SpannerWorld): Outcome<Mint> {
   const refusal = mintRefusal(order.bound, room, world);
   if (refusal !== null) return refused(refusal);
   return done({ kind: "mint", tokenKey: order.tokenKey, expiresMs: world.wallMs + order.ttlMs, bound: order.bound });
@@ -168,7 +169,7 @@ export function onRevoke(
  * Why the invite cannot be revoked here, or null. A REVOKE counts only in the log of the minter. Written elsewhere, it
  * could tell the operator that the invite is dead while the minter, beyond a partition, admits somebody with it.
  */
-function revokeRefusal(invite: Invite, world: World): Refusal | null {
+function revokeRefusal(invite: Invite, world: SpannerWorld): Refusal | null {
   if (!isMember(world)) return refusals.notAMember(world.phase);
   if (invite.minter !== world.self) return notTheMinter(invite, world);
   const spent = invite.admits[0];
@@ -205,7 +206,7 @@ function answerRevoked(
 }
 
 /** The REVOKE to write; an invite spent in the meantime is not revoked. */
-export function draftRevoke(order: RevokeOrder, world: World): Outcome<Revoke> {
+export function draftRevoke(order: RevokeOrder, world: SpannerWorld): Outcome<Revoke> {
   const invite = required(world.roster.view().invites.get(order.mint), "a minted invite is missing from the roster");
   const refusal = revokeRefusal(invite, world);
   return refusal === null ? done({ kind: "revoke", mint: order.mint }) : refused(refusal);
@@ -222,7 +223,7 @@ export function onRevoked(order: RevokeOrder, room: MembershipRoom, ctx: Members
 }
 
 /** The unused invites that this bolt has made after `clockMs`. */
-export function futureInvites(world: World, clockMs: number): Invite[] {
+export function futureInvites(world: SpannerWorld, clockMs: number): Invite[] {
   const own = [...world.roster.view().invites.values()].filter(
     ({ minter }) => isMember(world) && minter === world.self,
   );
@@ -231,7 +232,7 @@ export function futureInvites(world: World, clockMs: number): Invite[] {
   );
 }
 
-export function revokeFutureInvites({ state }: MembershipRoom, world: World): void {
+export function revokeFutureInvites({ state }: MembershipRoom, world: SpannerWorld): void {
   for (const { mint } of futureInvites(world, world.wallMs)) queueRow(state, { type: "revoke", call: null, mint });
 }
 

@@ -41,9 +41,9 @@ import {
   type JoinFailure,
   type MembershipRoom,
 } from "./state.ts";
-import { servedRelease } from "../../../authors/served-release.ts";
 import { ownSpannerId } from "./pairing.ts";
 import { hasPeers } from "../../../roster/pairs.ts";
+import type { SpannerWorld } from "../world.ts";
 
 /** The time for a URL to show that a member answers there. The further pages are a transfer. */
 const joinTimeout = ofMs(10_000);
@@ -77,7 +77,7 @@ export function onJoin(call: CallId, request: JoinRequest, room: MembershipRoom,
 }
 
 /** Finds out whether this invite has already admitted this server, as when the operator repeats a join. */
-function ownAdmission(bundle: Bundle, world: World): { bolt: BoltId; sponsor: BoltId; admit: RowId } | null {
+function ownAdmission(bundle: Bundle, world: SpannerWorld): { bolt: BoltId; sponsor: BoltId; admit: RowId } | null {
   const { self } = world;
   const member = self === null ? undefined : world.roster.view().byId.get(self);
   if (self === null || member === undefined || !isMember(world)) return null;
@@ -86,7 +86,12 @@ function ownAdmission(bundle: Bundle, world: World): { bolt: BoltId; sponsor: Bo
   return { bolt: self, sponsor: member.sponsor, admit: member.admittedBy };
 }
 
-function joinRefusal(bundle: Bundle, from: readonly string[], room: MembershipRoom, world: World): Refusal | null {
+function joinRefusal(
+  bundle: Bundle,
+  from: readonly string[],
+  room: MembershipRoom,
+  world: SpannerWorld,
+): Refusal | null {
   const { change } = room.state;
   if (change.phase !== "idle") return refusals.changeUnderWay(change.phase);
   const { phase } = standingOf(world);
@@ -109,7 +114,7 @@ function joinRefusal(bundle: Bundle, from: readonly string[], room: MembershipRo
   if (genesis !== null && genesis !== bundle.genesis && !maySwitchSpanner(bundle, room, world)) {
     return refusals.wrongSpanner("The invite is for a different spanner that has the same name.", bundle.genesis);
   }
-  if (genesis !== bundle.genesis && servedRelease(world.policy)?.isOn === true) {
+  if (genesis !== bundle.genesis && world.takesOnlySignedPolicies()) {
     const message =
       "This server's machines take only signed policies, so they would refuse those of the spanner it is to join.";
     return {

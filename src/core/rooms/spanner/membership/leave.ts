@@ -17,6 +17,7 @@ import { whyLost } from "./lost-database.ts";
 import * as refusals from "./refusals.ts";
 import { isMember, standingOf } from "./own-phase.ts";
 import { offerOf } from "../../confirming.ts";
+import type { SpannerWorld } from "../world.ts";
 
 type LeaveOrder = Extract<LogOrder, { type: "leave" }>;
 
@@ -47,11 +48,15 @@ export function queueLeave(
   room.state.change = { phase: "leaving", call };
 }
 
-function whyNotNow(successor: Successor | null, { state: { change } }: MembershipRoom, world: World): Refusal | null {
+function whyNotNow(
+  successor: Successor | null,
+  { state: { change } }: MembershipRoom,
+  world: SpannerWorld,
+): Refusal | null {
   return change.phase === "idle" ? leaveRefusal(successor, world) : refusals.changeUnderWay(change.phase);
 }
 
-function leaveRefusal(successor: Successor | null, world: World): Refusal | null {
+function leaveRefusal(successor: Successor | null, world: SpannerWorld): Refusal | null {
   if (!isMember(world)) return refusals.notAMember(standingOf(world).phase);
   if (successor === null) return whyNoWrites(world) ?? envoysRefusal(world);
   return whyNoWrites(world) ?? successorRefusal(successor.key, world) ?? lastMemberRefusal(world);
@@ -82,7 +87,7 @@ function successorRefusal(key: BoltId, world: World): Refusal | null {
 }
 
 /** The LEAVE to write. */
-export function draftLeave(order: LeaveOrder, world: World): Outcome<Leave> {
+export function draftLeave(order: LeaveOrder, world: SpannerWorld): Outcome<Leave> {
   const refusal = leaveRefusal(order.successor, world);
   return refusal === null ? done({ kind: "leave", successor: order.successor }) : refused(refusal);
 }
@@ -115,7 +120,7 @@ export function onConsent(
   ctx.store([], [draft], { type: "consent", forCall: call, call });
 }
 
-function consentRefusal(leaver: BoltId, room: MembershipRoom, world: World): Refusal | null {
+function consentRefusal(leaver: BoltId, room: MembershipRoom, world: SpannerWorld): Refusal | null {
   const { phase } = standingOf(world);
   if (room.state.change.phase !== "idle") return refusals.changeUnderWay(room.state.change.phase);
   if (phase !== "unadmitted")

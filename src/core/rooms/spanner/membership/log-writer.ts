@@ -5,13 +5,16 @@
 import { assertNever, required } from "../../../kernel/assert.ts";
 import { done, refused, type Outcome, type Refusal } from "../../../kernel/refusal.ts";
 import type { Secret } from "../../../kernel/verified.ts";
-import type { Signed, StoreFailure, Write } from "../../../protocol/durable.ts";
+import type { Signed, StoreFailure } from "../../../protocol/durable.ts";
 import { genesisHeader } from "../../../roster/roster.ts";
 import { encodeRow, rowIdOfPayload } from "../../../roster/row-codec.ts";
-import type { Genesis, PublishPolicy, RowDraft, RowHeader, SignedRow } from "../../../roster/row.ts";
+import type { Genesis, RowDraft, RowHeader, SignedRow } from "../../../roster/row.ts";
+import { numbered } from "../../../roster/policy-numbers.ts";
 import { draftVouch } from "../../../roster/vouch.ts";
-import type { CallId, RoomEvent, World } from "../../context.ts";
+import type { CallId, World } from "../../context.ts";
 import { failedWrite, whyNoWrites } from "../../storage.ts";
+import type { Append } from "../events.ts";
+import type { SpannerWorld } from "../world.ts";
 import { countStatement, checkPace } from "./answers.ts";
 import { claimRows, draftClaim, draftPin, onClaimFailed, onClaimed, onPinned } from "./claim.ts";
 import { draftGenesis, draftStandalone, foundersRest, onFounded, onFoundingFailed } from "./found.ts";
@@ -47,7 +50,10 @@ export function writeNext(room: MembershipRoom, ctx: MembershipContext): void {
       const as = signerOf(order);
       // A server that founds a spanner may still have its standalone roster, which is discarded here.
       const startsOver = order.type === "genesis" && ctx.world.roster.size() > 0;
-      const writes = [...(startsOver ? [{ type: "reset" } as const] : []), ...writesOf(order)];
+      const writes = [
+        ...(startsOver ? [{ type: "reset" } as const] : []),
+        ...((order.type === "append" && order.writes) || []),
+      ];
       const drafts = rowsOf(order, drafted.value, ctx.world).map((draft) => ({ type: "row", draft, as }) as const);
       return ctx.store(writes, drafts, { type: "row", forCall: callOf(order) });
     }
@@ -70,7 +76,7 @@ function rowsOf(order: LogOrder, own: RowDraft, world: World): RowDraft[] {
 }
 
 function bodiesOf(order: LogOrder, own: RowDraft["body"], world: World): readonly RowDraft["body"][] {
-  if (order.type === "policy") return [...order.announced, own];
+  if (order.type === "append") return [...(order.before ?? []), own];
   if (order.type === "claim" && own.kind === "claim") return claimRows(order, own, world);
   return order.type === "genesis" ? [own, ...foundersRest(world)] : [own];
 }
@@ -106,7 +112,7 @@ const withdrawn: Refusal = {
   message: "The change was dropped, because it is no longer needed or this server is no longer a member.",
 };
 
-function draftOf(order: LogOrder, room: MembershipRoom, world: World): Outcome<RowDraft> {
+function draftOf(order: LogOrder, room: MembershipRoom, world: SpannerWorld): Outcome<RowDraft> {
   switch (order.type) {
     case "genesis":
       return done(foundingDraft(draftGenesis(order, world), world));
@@ -122,12 +128,9 @@ function draftOf(order: LogOrder, room: MembershipRoom, world: World): Outcome<R
     }
     case "claim":
       return withHeader(draftClaim(order, room, world), world);
-    case "policy":
-      return withHeader(draftPolicy(order, world), world);
-    case "pause":
-    case "act": {
+    case "append": {
       const refusal = whyNoRow(world);
-      return withHeader(refusal === null ? done(order.body) : refused(refusal), world);
+      return withHeader(refusal === null ? done(numbered(order.body, world.roster.view())) : refused(refusal), world);
     }
     case "takeover":
       return withHeader(draftTakeover(order, room, world), world);
@@ -195,12 +198,8 @@ function settle(order: LogOrder, outcome: Outcome<SignedRow>, room: MembershipRo
       return onAdmitSettled(order, outcome.ok ? outcome.value : null, room, ctx);
     case "claim":
       return outcome.ok ? onClaimed(order, ctx) : onClaimFailed(order, outcome.refusal, ctx);
-    case "policy":
-      return onPolicySettled(order, outcome, ctx);
-    case "act":
-      return ctx.emit({ type: "acted", call: order.call, refusal: outcome.ok ? null : outcome.refusal });
-    case "pause":
-      return ctx.emit({ type: "pause-written", call: order.call, refusal: outcome.ok ? null : outcome.refusal });
+    case "append":
+      return ctx.emit({ type: "appended", call: order.call, kind: order.body.kind, outcome });
     case "takeover":
       return outcome.ok ? onFenced(order, outcome.value, ctx) : ctx.refuse(order.call, outcome.refusal);
     case "promote":
@@ -222,50 +221,11 @@ function settle(order: LogOrder, outcome: Outcome<SignedRow>, room: MembershipRo
   }
 }
 
-type PolicyOrder = Extract<LogOrder, { type: "policy" }>;
-
-/** Queues the rows for a policy that the policy room wants published: those that announce it, and its own. */
-export function onPublish(
-  { call, tree, bytes, comment, above, announced = [], beside }: Extract<RoomEvent, { type: "publish" }>,
-  room: MembershipRoom,
-  ctx: MembershipContext,
-): void {
-  if (queueRow(room.state, { type: "policy", call, tree, bytes, comment, above, announced, beside })) return;
-  ctx.emit({ type: "published", call, outcome: refused(refusals.busy) });
-}
-
-/** Queues the row for an act about a rollout, or for a freeze or hold. */
-export function onAct(
-  order: Extract<RoomEvent, { type: "act" | "pause" }>,
-  room: MembershipRoom,
-  ctx: MembershipContext,
-): void {
+/** Queues a row that another room wants written. */
+export function onAppend(order: Append, room: MembershipRoom, ctx: MembershipContext): void {
   if (!queueRow(room.state, order)) settle(order, refused(refusals.busy), room, ctx);
 }
 
-function whyNoRow(world: World): Refusal | null {
+function whyNoRow(world: SpannerWorld): Refusal | null {
   return isMember(world) ? whyNoWrites(world) : refusals.notAMember(world.phase);
-}
-
-export function draftPolicy({ tree, comment, above }: PolicyOrder, world: World): Outcome<PublishPolicy> {
-  const refusal = whyNoRow(world);
-  if (refusal !== null) return refused(refusal);
-  const highest = world.roster.view().policies.reduce((most, { version }) => Math.max(most, version), above);
-  // The number saturates, so that a policy with the largest one cannot block publishing. Rows decide what is live;
-  // numbers are only for people (T13).
-  return done({ kind: "policy", version: Math.min(highest + 1, Number.MAX_SAFE_INTEGER), tree, comment });
-}
-
-/** The writes that share the row's transaction: the bytes of a policy (PO-10). */
-export function writesOf(order: LogOrder): readonly Write[] {
-  return order.type === "policy"
-    ? [{ type: "policy", digest: order.tree, bytes: order.bytes }, ...(order.beside ?? [])]
-    : [];
-}
-
-export function onPolicySettled({ call }: PolicyOrder, outcome: Outcome<SignedRow>, ctx: MembershipContext): void {
-  if (!outcome.ok) return ctx.emit({ type: "published", call, outcome });
-  const { id, body } = outcome.value.message;
-  const version = body.kind === "policy" ? body.version : 0;
-  ctx.emit({ type: "published", call, outcome: done({ row: id, version }) });
 }

@@ -11,16 +11,18 @@ import type { Deadline, Micros } from "../../../kernel/time.ts";
 import type { JoinProof } from "../../../protocol/peer.ts";
 import type { Phase } from "../../../protocol/status.ts";
 import { mayHideRows } from "../../../roster/vouch.ts";
-import type { CallId, World } from "../../context.ts";
+import type { CallId } from "../../context.ts";
 import type { PeerCaller, Room, Handlers, OutcomeHandlers, RequestHandlers } from "../../room.ts";
 import { failedWrite } from "../../storage.ts";
+import type { SpannerEvent } from "../events.ts";
+import type { SpannerWorld } from "../world.ts";
 import { takeAttempt } from "./answers.ts";
 import { claimConfigured, claimInUse, onPin, onReconfigure } from "./claim.ts";
 import { foundStandalone, onInit, onProfileWritten, onRecoveryKey, registerProfile } from "./found.ts";
 import { onInvite, onInviteList, onInviteShow, onRevoke, onTokenKey, revokeFutureInvites } from "./invite.ts";
 import { onJoin, onJoinNotStored, onJoinReply, onJoined } from "./join.ts";
 import { onConsent, onConsented, onLeave, queueLeave } from "./leave.ts";
-import { onAct, onPublish, onRowFailed, onRowStored, writeNext } from "./log-writer.ts";
+import { onAppend, onRowFailed, onRowStored, writeNext } from "./log-writer.ts";
 import { onRelayNotStored, onRelayReply, onRelayed, redeem } from "./redeem.ts";
 import { onElderReply, onHeadsOf, onHeadsTaken, onPeerRemove, onRemove, onHeadsGathered, takeHeads } from "./remove.ts";
 import { phaseOf, standingOf, type OwnPhase } from "./own-phase.ts";
@@ -70,7 +72,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
   }
 
   /** Derives the phase from the roster that was loaded from disk. Call it before any room starts. */
-  resume(world: World): Phase {
+  resume(world: SpannerWorld): Phase {
     this.#room.state.standing = standingOf(world);
     return this.phase().phase;
   }
@@ -89,7 +91,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
     return phaseOf(standing, change);
   }
 
-  handlers(ctx: MembershipContext): Handlers<MembershipContinuations> {
+  handlers(ctx: MembershipContext): Handlers<MembershipContinuations, SpannerEvent> {
     const room = this.#room;
     const register = (): void => {
       registerProfile(room, ctx);
@@ -146,9 +148,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
         jump: register,
         linked: () => (ctx.world.config.mode === "standalone" ? register() : undefined),
         "clock-trusted": () => revokeFutureInvites(room, ctx.world),
-        act: (event) => onAct(event, room, ctx),
-        pause: (event) => onAct(event, room, ctx),
-        publish: (event) => onPublish(event, room, ctx),
+        append: (event) => onAppend(event, room, ctx),
         "journal-handed-on": (event) => queueLeave(event, room, ctx),
         "missing-rows": () => this.#conclude(ctx),
         "shown-removal": () => this.#conclude(ctx),

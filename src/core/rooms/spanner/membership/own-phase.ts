@@ -22,6 +22,7 @@ import { effectOf } from "../../../roster/shown-removal.ts";
 import { whyLost } from "./lost-database.ts";
 import type { MembershipChange } from "./state.ts";
 import { hasPeers } from "../../../roster/pairs.ts";
+import type { SpannerWorld } from "../world.ts";
 
 /** A phase and one sentence for people. */
 export interface OwnPhase extends Pick<StatusReport, "joinProgress"> {
@@ -30,7 +31,7 @@ export interface OwnPhase extends Pick<StatusReport, "joinProgress"> {
 }
 
 /** The standing of this server. */
-export function standingOf(world: World): OwnPhase {
+export function standingOf(world: SpannerWorld): OwnPhase {
   const lost = whyLost(world);
   if (lost !== null) return { phase: "unadmitted", why: lost.message };
   const view = world.roster.view();
@@ -38,7 +39,7 @@ export function standingOf(world: World): OwnPhase {
   return world.self === null ? unadmitted : (exitBesideRoster(world) ?? standingIn(view, world.self));
 }
 
-function exitBesideRoster(world: World): OwnPhase | undefined {
+function exitBesideRoster(world: SpannerWorld): OwnPhase | undefined {
   const shown = world.shownRemoval();
   const effect = shown === undefined ? null : effectOf(shown, world);
   if (shown === undefined || effect === null) return exitByWaitingRow(world);
@@ -166,7 +167,7 @@ export function phaseOf(standing: OwnPhase, change: MembershipChange): OwnPhase 
 }
 
 /** Whether this server is a member of a spanner that others may join, unlike that of a standalone server. */
-export function isMember(world: World): boolean {
+export function isMember(world: SpannerWorld): boolean {
   const { self, roster } = world;
   const view = roster.view();
   return self !== null && !isStandalone(view) && isMemberKey(view, self) && exitBesideRoster(world) === undefined;

@@ -13,12 +13,13 @@ import { hasPeers, pairId } from "../../../roster/pairs.ts";
 import type { NameStandby, SignedRow } from "../../../roster/row.ts";
 import { accepts } from "../../accepted-bolts.ts";
 import type { World } from "../../context.ts";
+import type { SpannerWorld } from "../world.ts";
 import { notInSpannerMode } from "./refusals.ts";
 import { isMember } from "./own-phase.ts";
 import { queueRow, type LogOrder, type MembershipContext, type MembershipRoom } from "./state.ts";
 
 /** Queues the next row that server.yaml calls for. Once that row is merged, this function runs again. */
-export function followPeers({ state }: MembershipRoom, world: World): void {
+export function followPeers({ state }: MembershipRoom, world: SpannerWorld): void {
   const { writing, queue } = state.logWriter;
   if (!isMember(world) || world.storeFailed !== null || state.change.phase === "taking") return;
   const isPending = (type: LogOrder["type"]): boolean => [writing, ...queue].some((order) => order?.type === type);

@@ -17,6 +17,7 @@ import { hasDeparted } from "../../../roster/view.ts";
 import type { CallId, World } from "../../context.ts";
 import type { MemberReply } from "../../gather.ts";
 import { whyNoWrites } from "../../storage.ts";
+import type { SpannerWorld } from "../world.ts";
 import { boltsToProbe } from "./declare-dead.ts";
 import * as refusals from "./refusals.ts";
 import { isMember } from "./own-phase.ts";
@@ -132,7 +133,7 @@ function stillReading(name: string): Refusal {
 }
 
 /** The TAKEOVER to write. The checks are repeated, because the primary may have come back while the order waited. */
-export function draftPromotion({ target }: PromoteOrder, room: MembershipRoom, world: World): Outcome<Takeover> {
+export function draftPromotion({ target }: PromoteOrder, room: MembershipRoom, world: SpannerWorld): Outcome<Takeover> {
   const refusal = isMember(world) ? whyAlive(target, [], room, world) : refusals.notAMember(world.phase);
   return refusal === null ? done({ kind: "takeover", target }) : refused(refusal);
 }

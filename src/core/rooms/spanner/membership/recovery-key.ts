@@ -18,6 +18,7 @@ import * as refusals from "./refusals.ts";
 import { isMember } from "./own-phase.ts";
 import { queueRow, type LogOrder, type MembershipContext, type MembershipRoom } from "./state.ts";
 import { offerOf } from "../../confirming.ts";
+import type { SpannerWorld } from "../world.ts";
 
 type RecoveryOrder = Extract<LogOrder, { type: "recovery" }>;
 
@@ -67,7 +68,7 @@ export function onReplaceRecovery(call: CallId, request: RecoveryReplacement, ct
  * Checks a replacement. The request states the spanner, the replacing bolt and the former key's newest rows (`cut`) as
  * the operator saw them; if any of these has changed since, it is refused.
  */
-function whyNotReplace({ genesis, by, former, key, cut }: RecoveryReplacement, world: World): Refusal | null {
+function whyNotReplace({ genesis, by, former, key, cut }: RecoveryReplacement, world: SpannerWorld): Refusal | null {
   const view = world.roster.view();
   const [oldest] = view.members;
   if (!isMember(world) || oldest === undefined) return refusals.notAMember(world.phase);
@@ -108,7 +109,7 @@ function whyNotAll(replies: readonly MemberReply[], world: World): Refusal | nul
 }
 
 /** The RECOVERY to write, checked again. */
-export function draftRecovery({ request, asked }: RecoveryOrder, world: World): Outcome<ReplaceRecovery> {
+export function draftRecovery({ request, asked }: RecoveryOrder, world: SpannerWorld): Outcome<ReplaceRecovery> {
   const wereAllAsked = world.roster.view().members.every(({ id }) => id === world.self || asked.includes(id));
   const refusal = whyNotReplace(request, world) ?? (wereAllAsked ? null : changed);
   const { former, key, cut, consent } = request;

@@ -31,6 +31,7 @@ import { nameOf } from "../../../roster/names.ts";
 import type { Admit, SignedRow } from "../../../roster/row.ts";
 import type { CallOutcome, World } from "../../context.ts";
 import { isCleanFailure, storageRefusal } from "../../storage.ts";
+import type { SpannerWorld } from "../world.ts";
 import { answerAdmitted, answerRefused, returnAttempt } from "./answers.ts";
 import { checkClaim } from "./claim-check.ts";
 import * as refusals from "./refusals.ts";
@@ -112,7 +113,7 @@ function startAdmission(redemption: Redemption, room: MembershipRoom, ctx: Membe
 type AdmitOrder = Extract<LogOrder, { type: "admit" }>;
 
 /** The ADMIT to write, after another check; null when the verdict has changed. */
-export function draftAdmit(order: AdmitOrder, room: MembershipRoom, world: World): Admit | null {
+export function draftAdmit(order: AdmitOrder, room: MembershipRoom, world: SpannerWorld): Admit | null {
   const pending = room.state.admissions.get(order.mint);
   if (pending?.phase !== "writing") return null;
   const verdict = checkClaim(pending.proof.message.claim, world, room.neighbors);

@@ -43,6 +43,7 @@ import {
 import { answerRemoteOrder, confirmRemoval } from "./declare-dead.ts";
 import { encodeRow } from "../../../roster/row-codec.ts";
 import { isWithinHeads } from "../../../roster/ancestry.ts";
+import type { SpannerWorld } from "../world.ts";
 import { previewCut } from "./cut-preview.ts";
 import { formerKeys } from "./recovery-key.ts";
 
@@ -71,7 +72,12 @@ export function onRemove(call: CallId, request: RemoveRequest, room: MembershipR
 }
 
 /** The answer to a dry run: the remover, the `given` cut with what it undoes, or else the cut as of now. */
-function dryRunAnswer(target: Member, by: BoltId | null, given: readonly RowId[] | null, world: World): AdminAnswer {
+function dryRunAnswer(
+  target: Member,
+  by: BoltId | null,
+  given: readonly RowId[] | null,
+  world: SpannerWorld,
+): AdminAnswer {
   const cut = given ?? cutHeld(world.roster, target);
   const canTell = given !== null && cutRefusal(world.roster, target, cut) === null;
   const preview = canTell ? { preview: previewCut(target.id, by, cut, world) } : {};
@@ -83,7 +89,7 @@ function dryRunAnswer(target: Member, by: BoltId | null, given: readonly RowId[]
  * Finds the bolt to remove, and checks that this server may ask. With the recovery key even an orphaned or removed
  * server may. A bolt that is removed already can be removed again only with an explicit cut or the recovery key.
  */
-function findTarget(request: RemoveRequest, world: World): Outcome<Member> {
+function findTarget(request: RemoveRequest, world: SpannerWorld): Outcome<Member> {
   const { phase } = standingOf(world);
   const mayAsk = phase === "member" || ((phase === "orphaned" || phase === "removed") && request.recovery !== null);
   if (!mayAsk) return refused(refusals.notAMember(phase));

@@ -10,7 +10,6 @@
  */
 import type { RateLimits } from "../../../kernel/rate-limit.ts";
 import type { BoltId, RowId } from "../../../kernel/id.ts";
-import type { Write } from "../../../protocol/durable.ts";
 import type { Refusal } from "../../../kernel/refusal.ts";
 import type { Micros } from "../../../kernel/time.ts";
 import type { PartWindow } from "../../../kernel/transfer.ts";
@@ -19,15 +18,15 @@ import type { Hostname } from "../../../pattern/hostname.ts";
 import type { Bundle, LiveSettings } from "../../../protocol/membership.ts";
 import type { JoinProof, PeerReply } from "../../../protocol/peer.ts";
 import type { Phase, Silence } from "../../../protocol/status.ts";
-import type { RolloutRow, Stage } from "../../../roster/rollout-rows.ts";
-import type { AnnounceRollback, Preface, SignedRow } from "../../../roster/row.ts";
+import type { SignedRow } from "../../../roster/row.ts";
 import type { SignedProfile } from "../../../roster/profile.ts";
-import type { CallId, RoomContext, World } from "../../context.ts";
+import type { CallId, World } from "../../context.ts";
 import type { RecoveryReplacement } from "../../../protocol/recovery.ts";
 import type { Promote } from "../../../protocol/pair.ts";
 import type { DiskState } from "../../../protocol/disk.ts";
-import type { PauseRow } from "../../../roster/pause-rows.ts";
 import type { ClaimedNames } from "../../../roster/rest.ts";
+import type { Append } from "../events.ts";
+import type { SpannerContext } from "../world.ts";
 
 /** Bounds of the state; beyond them the answer is BUSY, or the oldest entry is forgotten. */
 export const membershipLimits = {
@@ -99,21 +98,7 @@ export type LogOrder =
       readonly wanted: ClaimedNames;
       readonly settings: LiveSettings | null;
     }
-  | {
-      readonly type: "policy";
-      readonly call: CallId | null;
-      readonly tree: string;
-      readonly bytes: Uint8Array;
-      readonly comment: string;
-      /** Further writes for the row's transaction. */
-      readonly beside?: readonly Write[] | undefined;
-      /** The new policy gets a version number above this one. */
-      readonly above: number;
-      /** The rows that say more about the POLICY row. They stand before it, and share its transaction. */
-      readonly announced: readonly (Stage | AnnounceRollback | Preface)[];
-    }
-  | { readonly type: "act"; readonly call: CallId | null; readonly body: RolloutRow }
-  | { readonly type: "pause"; readonly call: CallId | null; readonly body: PauseRow }
+  | Append
   | { readonly type: "takeover"; readonly call: CallId; readonly target: BoltId }
   | { readonly type: "promote"; readonly call: CallId; readonly target: BoltId }
   | { readonly type: "standby" }
@@ -314,7 +299,7 @@ export interface MembershipContinuations {
 }
 export type MembershipContinuation = MembershipContinuations[keyof MembershipContinuations];
 
-export type MembershipContext = RoomContext<MembershipContinuations>;
+export type MembershipContext = SpannerContext<MembershipContinuations>;
 
 /** The part of gossip that this room may read. */
 export interface Neighbors {

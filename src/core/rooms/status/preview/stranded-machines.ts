@@ -11,6 +11,7 @@ import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import { hasEphemeralForm } from "../../../pattern/ephemeral.ts";
 import type { ListedFleet } from "../../../protocol/machines.ts";
 import type { World } from "../../context.ts";
+import type { PolicyWorld } from "../../policy/world.ts";
 
 export interface Sightings {
   /** When this bolt last heard an envoy that it has on record; 0 if it does not know. */
@@ -35,7 +36,7 @@ const firstMove = 2;
 
 /** With a bolt that goes, only those that know it. */
 export function strandedMachines(
-  world: World,
+  world: PolicyWorld,
   sightings: Sightings,
   { staying, going }: Remaining,
   among: "offline" | "all",

@@ -7,7 +7,7 @@ import type { CheckInDetails } from "../../../../fleet-model/rollout.ts";
 import { assertNever, required } from "../../../../kernel/assert.ts";
 import type { EnvoyId } from "../../../../kernel/id.ts";
 import { toMs } from "../../../../kernel/time.ts";
-import type { CallId, WaitingCheckIn } from "../../../context.ts";
+import type { CallId } from "../../../context.ts";
 import { hasPush } from "../push/push.ts";
 import type { CheckedInEnvoy } from "../records/presence.ts";
 import * as refusals from "../refusals.ts";
@@ -23,6 +23,7 @@ import { takeFacts } from "./told-facts.ts";
 import { believeFormerBolt, heldBackReply, keepUnconfirmed } from "./unconfirmed.ts";
 import { isSignOff, signOff } from "../ephemeral/forgetting.ts";
 import { noteAsked } from "../ephemeral/silence.ts";
+import type { WaitingCheckIn } from "../../events.ts";
 
 /** `hasAskedCopies` is true when a standby takes the check-in up again after reading its copies. */
 export function checkIn(

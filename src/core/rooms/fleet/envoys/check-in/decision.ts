@@ -48,6 +48,7 @@ import { elsewhereReply, placedReply, waitReply } from "./replies.ts";
 import { conflictOf, judgeAssignment, type Unconfirmed } from "./unconfirmed.ts";
 import { recordForCheckIn } from "../removals/enforcement.ts";
 import { bannedRefusal } from "../ephemeral/bans.ts";
+import type { FleetWorld } from "../../world.ts";
 
 export type CheckInDecision =
   /** The agent gets its policy, and nothing is written. */
@@ -73,7 +74,7 @@ export function decideCheckIn(
   room: EnvoysRoom,
   envoy: EnvoyId,
   request: CheckIn,
-  world: World,
+  world: FleetWorld,
   hasAskedCopies: boolean,
 ): CheckInDecision {
   const isUsual = !isChanging(room, envoy) && isServed(room.served.get(envoy), request, world);
@@ -96,7 +97,7 @@ function decideUnserved(
   room: EnvoysRoom,
   envoy: EnvoyId,
   request: CheckIn,
-  world: World,
+  world: FleetWorld,
   hasAskedCopies: boolean,
 ): CheckInDecision {
   if (isBeingStruck(room, envoy, request.held)) return refuse(refusals.envoyRemoved(request.hostname));
@@ -112,7 +113,7 @@ function decideUnserved(
 }
 
 /** Steps 4 to 6: where an agent with valid statements belongs. */
-function decideWhere(room: EnvoysRoom, presented: PresentedPlacement & CheckIn, world: World): CheckInDecision {
+function decideWhere(room: EnvoysRoom, presented: PresentedPlacement & CheckIn, world: FleetWorld): CheckInDecision {
   const { record, isLifted } = recordForCheckIn(room.ledger, presented, world);
   const redirect = record?.state.type === "removed" ? null : redirectToTarget(room, presented, world);
   if (redirect !== null) return { type: "redirect", redirect };
@@ -213,10 +214,10 @@ function isAdopting({ phase, roster, self }: World): boolean {
   return phase === "member" && self !== null && !roster.view().fenced.has(self);
 }
 
-function placementContext(world: World): PlacementContext {
+function placementContext(world: FleetWorld): PlacementContext {
   const view = world.roster.view();
   return {
-    self: world.self ?? ("" as NonNullable<World["self"]>),
+    self: world.self ?? ("" as NonNullable<FleetWorld["self"]>),
     genesis: view.genesis,
     mayAdopt: (owner) => isAdopting(world) && isLost(view, owner),
     higherPlacement: (key, held) => {

@@ -14,12 +14,13 @@ import { arrivalOf } from "../moves/handed.ts";
 import { arrivedState, type PresentedPlacement } from "../records/placement-transitions.ts";
 import { isFull, type Redirect } from "../records/record-writer.ts";
 import type { EnvoysRoom } from "../state.ts";
+import type { FleetWorld } from "../../world.ts";
 
 /**
  * The redirect to the target of the envoy's hand-over. The target itself gives it, and so does any other bolt whose
  * listing has the machine there. Returns null when the record decides as usual.
  */
-export function redirectToTarget(room: EnvoysRoom, presented: PresentedPlacement, world: World): Redirect | null {
+export function redirectToTarget(room: EnvoysRoom, presented: PresentedPlacement, world: FleetWorld): Redirect | null {
   const { envoy, hostname, held, adoptionRequest } = presented;
   if (adoptionRequest?.message.adopter !== world.self || held.owner === world.self) return null;
   const record = room.ledger.get(envoy)?.record;
@@ -40,7 +41,7 @@ export function redirectToTarget(room: EnvoysRoom, presented: PresentedPlacement
 type Move = Pick<EnvoyRecord, "hostname" | "placedBy"> & { readonly to: Placement };
 
 /** A mere promise counts only while the bolt that lists the machine is out of reach, and so cannot let it go. */
-function offeredHere(room: EnvoysRoom, record: EnvoyRecord | undefined, world: World): Move | null {
+function offeredHere(room: EnvoysRoom, record: EnvoyRecord | undefined, world: FleetWorld): Move | null {
   if (record?.state.type !== "granted") return null;
   const { envoy, hostname, placedBy, state } = record;
   const move = { hostname, placedBy, to: state.placement };
@@ -52,7 +53,7 @@ function offeredHere(room: EnvoysRoom, record: EnvoyRecord | undefined, world: W
     : null;
 }
 
-function listedElsewhere(envoy: EnvoyId, world: World): Move | null {
+function listedElsewhere(envoy: EnvoyId, world: FleetWorld): Move | null {
   const { row, bolt: owner } = world.machines.rowOf(envoy) ?? {};
   if (row === undefined || owner === undefined || owner === world.self) return null;
   if (!isServedRow(row) || row.reachability === "online") return null;

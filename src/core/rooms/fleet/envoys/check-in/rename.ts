@@ -16,7 +16,7 @@ import type { Refusal } from "../../../../kernel/refusal.ts";
 import { parseHostname } from "../../../../pattern/hostname.ts";
 import { renameText } from "../../../../protocol/journal-search.ts";
 import { nameOf } from "../../../../roster/names.ts";
-import type { CallId, CallOutcome, RoomEvent, World } from "../../../context.ts";
+import type { CallId, CallOutcome, World } from "../../../context.ts";
 import { whyNoWrites } from "../../../storage.ts";
 import { fallbackAbove } from "./fallback-list.ts";
 import {
@@ -47,6 +47,7 @@ import { reserveUse } from "../enrollment/reservations.ts";
 import { logUse } from "../removals/token-uses.ts";
 import { isEphemeral, isEphemeralPattern } from "../../../../pattern/ephemeral.ts";
 import { whyNoRoom } from "../ephemeral/admission.ts";
+import type { FleetEvent } from "../../events.ts";
 
 type RenameRequest = Pick<Extract<AgentRequest, { type: "enroll" }>, "hostname" | "token"> & {
   readonly renames: Placement;
@@ -183,7 +184,7 @@ export function onRelayedRename(
 /** Takes in renames at other bolts: frees the old hostnames of envoys that left this one. */
 export function followRenames(
   room: EnvoysRoom,
-  { envoys }: Extract<RoomEvent, { type: "renamed" }>,
+  { envoys }: Extract<FleetEvent, { type: "renamed" }>,
   ctx: EnvoysContext,
 ): void {
   const records = envoys.flatMap(({ envoy, hostname, placement }): EnvoyRecord[] => {

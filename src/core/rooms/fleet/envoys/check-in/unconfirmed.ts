@@ -26,6 +26,7 @@ import { isFull, mustWait, writeRecord } from "../records/record-writer.ts";
 import * as refusals from "../refusals.ts";
 import { isUndone, removalsInForce } from "../removals/enforcement.ts";
 import type { EnvoysContext, EnvoysRoom, OperatorCaller } from "../state.ts";
+import type { FleetWorld } from "../../world.ts";
 
 /** When more agents wait, the one that asked longest ago is forgotten. */
 const unconfirmedMax = 1_000;
@@ -50,7 +51,7 @@ export interface Unconfirmed {
 export function judgeAssignment(
   room: EnvoysRoom,
   { envoy, hostname, assignment }: FleetKey & Pick<CheckIn, "assignment">,
-  world: World,
+  world: FleetWorld,
 ): Unconfirmed | { readonly type: "former-bolt"; readonly issuer: BoltId } | null {
   const key = { envoy, hostname };
   const issuer = assignment?.message.issuer;
@@ -110,13 +111,13 @@ export function heldBackReply(
 }
 
 /** The refusal for a key whose hostname another key has, here or at another bolt. */
-export function conflictOf({ ledger, writing }: EnvoysRoom, key: FleetKey, world: World): Refusal | null {
+export function conflictOf({ ledger, writing }: EnvoysRoom, key: FleetKey, world: FleetWorld): Refusal | null {
   const holder = ledger.holderOf(key.hostname) ?? writing.holderOf(key.hostname) ?? key.envoy;
   return holder === key.envoy ? takenElsewhere(key, world) : refusals.identityConflict(key.hostname);
 }
 
 /** Whether the record here, or else the newest row in the fleets of other bolts, has this key under this hostname. */
-function isKnown(room: EnvoysRoom, key: FleetKey, world: World): boolean {
+function isKnown(room: EnvoysRoom, key: FleetKey, world: FleetWorld): boolean {
   const record = room.ledger.get(key.envoy)?.record;
   if (record?.hostname === key.hostname && record.state.type !== "removed") return true;
   const [newest] = world.roster
@@ -128,7 +129,7 @@ function isKnown(room: EnvoysRoom, key: FleetKey, world: World): boolean {
 }
 
 /** Up to `most` agents that wait here, with their placements. `text` selects them by hostname or key. */
-export function unconfirmedHere(room: EnvoysRoom, most: number, world: World, text?: string): EnvoyLocation[] {
+export function unconfirmedHere(room: EnvoysRoom, most: number, world: FleetWorld, text?: string): EnvoyLocation[] {
   const found: EnvoyLocation[] = [];
   for (const { until, ...one } of room.unconfirmed.values()) {
     if (found.length === most) break;
@@ -143,7 +144,7 @@ export function unconfirmedHere(room: EnvoysRoom, most: number, world: World, te
 function isServedAbove(
   { ledger }: EnvoysRoom,
   waiting: Omit<EnvoyLocation, "state" | "placedBy">,
-  world: World,
+  world: FleetWorld,
 ): boolean {
   const { members } = world.roster.view();
   const key = world.machines.rowOf(waiting.envoy)?.row ?? waiting;
@@ -164,7 +165,7 @@ export function admitEnvoy(room: EnvoysRoom, call: CallId, request: AdmitEnvoy, 
   ctx.gather(call, { kind: "records", request: { type: "unconfirmed", envoy: request.envoy }, own }, request);
 }
 
-export function unconfirmedReply(room: EnvoysRoom, text: string, world: World): PeerReply {
+export function unconfirmedReply(room: EnvoysRoom, text: string, world: FleetWorld): PeerReply {
   return { type: "located", found: unconfirmedHere(room, locationsMax, world, text) };
 }
 

@@ -1,16 +1,16 @@
 /** Finds out whether an envoy belongs to this bolt, for requests such as dry runs that are no check-in (DY-5). */
 import type { FleetKey } from "../../../../fleet-model/fleet-row.ts";
-import type { Whereabouts, World } from "../../../context.ts";
 import { elsewhereReply } from "./replies.ts";
 import { lastKnown } from "../records/lookup.ts";
 import * as refusals from "../refusals.ts";
 import type { EnvoysRoom } from "../state.ts";
+import type { Whereabouts, FleetWorld } from "../../world.ts";
 
 /** An envoy that is expected here counts: its agent has enrolled, or was handed over, and not checked in yet. */
 export function whereaboutsOf(
   { ledger, served, reportedBy }: Pick<EnvoysRoom, "ledger" | "served" | "reportedBy">,
   key: FleetKey,
-  world: World,
+  world: FleetWorld,
 ): Whereabouts {
   if (world.phase === "removed" || world.phase === "left") {
     return { type: "wait", retryMs: 30_000, refusal: refusals.notServing(world.phase) };

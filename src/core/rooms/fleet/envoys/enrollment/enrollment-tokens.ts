@@ -53,6 +53,7 @@ import { endedTokens, firstListed, openTokens, tokensSetting } from "./token-sto
 import { done, type Outcome } from "../../../../kernel/refusal.ts";
 import { isEphemeralPattern, subjectOf, tagDigits, taggedPattern, withoutTag } from "../../../../pattern/ephemeral.ts";
 import { linesForToken, type TokenLines } from "../../../../policy/token-lines.ts";
+import type { FleetWorld } from "../../world.ts";
 
 type RequestOf<Type extends EnrollmentTokenRequest["type"]> = Extract<EnrollmentTokenRequest, { type: Type }>;
 
@@ -129,7 +130,7 @@ function patternForToken(text: string, { random }: EnvoysContext): Outcome<strin
 /** What a new token allows: a total, or if it is ephemeral, the lines of the live policy that its machines can get. */
 export function meaningOf(
   pattern: string,
-  { policy }: World,
+  { policy }: FleetWorld,
 ): { readonly isTotal?: true; readonly lines?: TokenLines } {
   if (!isEphemeralPattern(pattern)) return { isTotal: true };
   return policy === null ? {} : { lines: linesForToken(policy.policy.lines, pattern) };

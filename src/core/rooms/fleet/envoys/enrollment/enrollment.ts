@@ -52,6 +52,7 @@ import { hasForgottenUse, logUse, noTally, spentUses, totalUses, usesAtPartners 
 import { isEphemeral, isEphemeralPattern, tokenPatternOf } from "../../../../pattern/ephemeral.ts";
 import { standInFor, whyNotItsName, whyShutOut } from "../ephemeral/admission.ts";
 import { makePlace } from "../ephemeral/giving-way.ts";
+import type { FleetWorld } from "../../world.ts";
 
 export const relayTimeout: Micros = ofMs(8_000);
 const seatTimeout = ofMs(2_000);
@@ -226,7 +227,7 @@ export function resumeEnrollment(room: EnvoysRoom, applicant: Applicant, ctx: En
 export function whyNotNamed(
   room: EnvoysRoom,
   newcomer: EnrollmentRequest,
-  world: World,
+  world: FleetWorld,
   tally: Tally = noTally,
 ): Refusal | null {
   const { envoy, hostname } = newcomer;
@@ -246,7 +247,7 @@ export function whyNotNamed(
  * (EN-4). The copy of that bolt's fleet may lag, so a row does not count if this bolt knows of a removal or of a later
  * placement.
  */
-function whyNotFree({ ledger }: EnvoysRoom, envoy: EnvoyId, hostname: Hostname, world: World): Refusal | null {
+function whyNotFree({ ledger }: EnvoysRoom, envoy: EnvoyId, hostname: Hostname, world: FleetWorld): Refusal | null {
   const { members } = world.roster.view();
   const isSearched = members.length <= searchedMembersMax || world.roster.routing().pin(hostname) !== undefined;
   const others = isSearched ? members.filter(({ id }) => id !== world.self && whyGone(id, world) === null) : [];
@@ -419,7 +420,7 @@ export function listExpected(room: EnvoysRoom, call: CallId, ctx: EnvoysContext)
  * reads back: `held` is an agent that waits for an operator to admit it, `moved` one in a hand-over from or to this
  * bolt, and `granted` one that enrolled here.
  */
-export function expectedReply(room: EnvoysRoom, world: World): PeerReply {
+export function expectedReply(room: EnvoysRoom, world: FleetWorld): PeerReply {
   const waiting = unconfirmedHere(room, expectedMax, world);
   const records = room.ledger.expected(expectedMax - waiting.length, (record) => isServed(record, world));
   const found = toLocated(records).map((one, at) => {
@@ -435,7 +436,7 @@ export function expectedReply(room: EnvoysRoom, world: World): PeerReply {
  * `base` is its placement before the offer. A linked bolt counts if it serves that placement or a higher one. What is
  * known of any other bolt may be old, so there only a higher placement counts.
  */
-function isServed(record: EnvoyRecord, world: World): boolean {
+function isServed(record: EnvoyRecord, world: FleetWorld): boolean {
   const base = record.state.type === "granted" ? record.state.base : null;
   if (base === null) return false;
   return world.roster.view().members.some(({ id }) => {

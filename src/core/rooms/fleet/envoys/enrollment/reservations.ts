@@ -8,7 +8,12 @@
  * admit a machine has counted all others, and the first one yields to none: of two that collide, exactly one goes on.
  * Nothing is stored, because a process that ends has admitted nobody by a reservation.
  */
-import { enrollmentTokenId, isTotal, statementLimits, type EnrollmentToken } from "../../../../fleet-model/statement.ts";
+import {
+  enrollmentTokenId,
+  isTotal,
+  statementLimits,
+  type EnrollmentToken,
+} from "../../../../fleet-model/statement.ts";
 import { required } from "../../../../kernel/assert.ts";
 import { cover } from "../../../../kernel/coverage.ts";
 import type { BoltId } from "../../../../kernel/id.ts";

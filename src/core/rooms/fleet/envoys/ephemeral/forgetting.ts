@@ -29,6 +29,7 @@ import { lastNameWrites, pruneNames } from "../runs/last-names.ts";
 import { followLosses, onReturn } from "./vanished.ts";
 import { lastSignOf, hasSignedOff, isOfflineEphemeral, longestSilent, mayBeWatchedElsewhere } from "./silence.ts";
 import type { Write } from "../../../../protocol/durable.ts";
+import type { FleetWorld } from "../../world.ts";
 
 type Forgotten = Extract<EnvoysContinuation, { type: "forgotten" }>;
 
@@ -173,7 +174,7 @@ export function forget(
   ctx.store([...writes, ...traces], [], { type: "forgotten", envoys, ...(forNewcomer && { forNewcomer }) });
 }
 
-function dueEnvoys(room: EnvoysRoom, world: World): EnvoyId[] {
+function dueEnvoys(room: EnvoysRoom, world: FleetWorld): EnvoyId[] {
   const { machines, banned } = room.ephemeral;
   const { forgetAfterUs = usualForgetAfter } = world.config;
   const due: EnvoyId[] = [];

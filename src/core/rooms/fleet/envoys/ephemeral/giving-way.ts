@@ -23,6 +23,7 @@ import { whyNoRoom } from "./admission.ts";
 import { canForget, forget, isKept, storeOwedSignOffs } from "./forgetting.ts";
 import { hasSignedOff, isOfflineEphemeral, mayBeWatchedElsewhere } from "./silence.ts";
 import { ofMs } from "../../../../kernel/time.ts";
+import type { FleetWorld } from "../../world.ts";
 
 export interface NoPlace {
   readonly refusal: Refusal;
@@ -109,7 +110,7 @@ function giveWay(
   return false;
 }
 
-function mayGiveWay(room: EnvoysRoom, envoy: EnvoyId, world: World): boolean {
+function mayGiveWay(room: EnvoysRoom, envoy: EnvoyId, world: FleetWorld): boolean {
   if (!isOfflineEphemeral(room, envoy, world) || hasSignedOff(room, envoy)) return false;
   return !mayBeWatchedElsewhere(room, envoy, world) && !isKept(room, envoy, world);
 }
@@ -132,7 +133,7 @@ const offlineIn = memoized(({ rows }: Chunk) =>
   rows.filter(({ reachability, hostname }) => reachability === "offline" && tokenPatternOf(hostname) !== null),
 );
 
-function boltsWithDead({ license, links, machines }: World): BoltId[] {
+function boltsWithDead({ license, links, machines }: FleetWorld): BoltId[] {
   // A bolt that counts only up to its own limit frees no seat by having one machine less.
   const counted = license.report().bolts.filter(({ bolt, envoys, weighed }) => links.has(bolt) && weighed === envoys);
   if (counted.length === 0) return [];

@@ -4,6 +4,7 @@ import { ofMs } from "../../../../kernel/time.ts";
 import type { World } from "../../../context.ts";
 import { silentCadences } from "../records/presence.ts";
 import type { EnvoysRoom } from "../state.ts";
+import type { FleetWorld } from "../../world.ts";
 import type { EphemeralMachine } from "./ephemeral-state.ts";
 
 /** A sign-off is part of the machine's presence, and is stored with it. The next check-in ends it. */
@@ -30,7 +31,7 @@ export function noteAsked({ ephemeral, ledger }: EnvoysRoom, envoy: EnvoyId, { n
 }
 
 /** The offline machines, the longest silent first. */
-export function longestSilent(room: EnvoysRoom, world: World): Set<EnvoyId> {
+export function longestSilent(room: EnvoysRoom, world: FleetWorld): Set<EnvoyId> {
   const offline: { readonly envoy: EnvoyId; readonly since: number; readonly seenMs: number }[] = [];
   for (const [envoy, machine] of room.ephemeral.machines) {
     if (!isOfflineEphemeral(room, envoy, world)) continue;
@@ -51,7 +52,7 @@ export function lastSignOf({ served }: EnvoysRoom, envoy: EnvoyId, machine: Ephe
  * Carries the silence of a moving machine over from before its move. Both times are by the clock of the
  * source, so clocks that differ do no harm.
  */
-function followMove(room: EnvoysRoom, envoy: EnvoyId, machine: EphemeralMachine, world: World): void {
+function followMove(room: EnvoysRoom, envoy: EnvoyId, machine: EphemeralMachine, world: FleetWorld): void {
   const { at = 0, sinceMs = 0 } = room.handed.machines.get(envoy) ?? {};
   const seenMs = room.absent.heard.get(envoy)?.seenMs ?? 0;
   if (sinceMs === 0 || seenMs === 0 || machine.silentSince !== null || mayBeWatchedElsewhere(room, envoy, world))
@@ -60,6 +61,6 @@ function followMove(room: EnvoysRoom, envoy: EnvoyId, machine: EphemeralMachine,
 }
 
 /** Only the source of a move knows whether a rollout needs the machine. */
-export function mayBeWatchedElsewhere({ ledger }: EnvoysRoom, envoy: EnvoyId, { rollout }: World): boolean {
+export function mayBeWatchedElsewhere({ ledger }: EnvoysRoom, envoy: EnvoyId, { rollout }: FleetWorld): boolean {
   return rollout !== null && ledger.isPromised(envoy);
 }

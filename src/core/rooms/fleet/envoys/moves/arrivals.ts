@@ -18,6 +18,7 @@ import { isPlacedAnew } from "../records/presence.ts";
 import { fetchOffered, releaseSource } from "../runs/fetching.ts";
 import { countRun } from "../runs/hours.ts";
 import type { EnvoysContext, EnvoysContinuation, EnvoysRoom } from "../state.ts";
+import type { FleetWorld } from "../../world.ts";
 import { recount } from "./departures.ts";
 import { arrivalOf, handedWrite } from "./handed.ts";
 import { arrivalWrites } from "./last-state.ts";
@@ -145,7 +146,7 @@ export function isMovable(room: EnvoysRoom, record: EnvoyRecord | undefined): re
  * The envoys that were handed over from here, have arrived nowhere, and were offered back without being let go. The offer
  * has replaced the record of the hand-over, but the agent still knows this bolt as its own.
  */
-export function offeredBack(room: EnvoysRoom, { self, machines }: World): ReadonlySet<EnvoyId> {
+export function offeredBack(room: EnvoysRoom, { self, machines }: FleetWorld): ReadonlySet<EnvoyId> {
   const offered = [...room.ledger.expectedEnvoys()].filter((envoy) => {
     const state = room.ledger.get(envoy)?.record.state;
     const isBack = state?.type === "granted" && state.how === "offered" && state.base?.owner === self;

@@ -32,6 +32,7 @@ import * as refusals from "../refusals.ts";
 import { envoysLimits, refuseHandOver, type EnvoysRoom, type EnvoysContext } from "../state.ts";
 import { accepts, whyNotAccepted } from "../../../accepted-bolts.ts";
 import { isOfflineEphemeral } from "../ephemeral/silence.ts";
+import type { FleetWorld } from "../../world.ts";
 
 export type DrainRequest = Exclude<MoveRequest, RebalanceRequest>;
 
@@ -41,7 +42,7 @@ export const moveInterval: Micros = ofMs(1_000);
 export const movePageMax = 2_000;
 
 /** Why this request cannot be carried out now; null when it can. */
-export function whyNotDrain(room: EnvoysRoom, request: DrainRequest, world: World): Refusal | null {
+export function whyNotDrain(room: EnvoysRoom, request: DrainRequest, world: FleetWorld): Refusal | null {
   const noWrites = request.type === "status" ? null : whyNoWrites(world);
   if (noWrites !== null) return noWrites;
   switch (request.type) {
@@ -82,7 +83,7 @@ function whyNotTarget(target: BoltId, world: World): Refusal {
 }
 
 /** The drain as it is after the request. */
-export function drainAfter(room: EnvoysRoom, request: DrainRequest, world: World): Drain | null {
+export function drainAfter(room: EnvoysRoom, request: DrainRequest, world: FleetWorld): Drain | null {
   switch (request.type) {
     case "start":
       return {
@@ -155,7 +156,12 @@ function handOverDrained(room: EnvoysRoom, envoy: EnvoyId, drain: Drain, others:
   return true;
 }
 
-export function drainReport(room: EnvoysRoom, drain: Drain | null, plan: MoveReport["plan"], world: World): MoveReport {
+export function drainReport(
+  room: EnvoysRoom,
+  drain: Drain | null,
+  plan: MoveReport["plan"],
+  world: FleetWorld,
+): MoveReport {
   const left = leftToDrain(room, world);
   const underway = underwayReport(room, world);
   const bolt = world.self ?? ("" as BoltId);
@@ -172,12 +178,12 @@ export function drainReport(room: EnvoysRoom, drain: Drain | null, plan: MoveRep
 }
 
 /** The machines for which the drain waits. Without any, the bolt is drained and can be switched off. */
-export function awaitedByDrain(room: EnvoysRoom, world: World): number {
+export function awaitedByDrain(room: EnvoysRoom, world: FleetWorld): number {
   return leftToDrain(room, world) + awaitedIn(underwayReport(room, world));
 }
 
 /** Served envoys, and the expected ones that can be moved or whose source may be letting them go. */
-function leftToDrain(room: EnvoysRoom, world: World): number {
+function leftToDrain(room: EnvoysRoom, world: FleetWorld): number {
   const { ledger, handed } = room;
   const back = offeredBack(room, world);
   const isLeft = (envoy: EnvoyId): boolean =>
@@ -186,20 +192,20 @@ function leftToDrain(room: EnvoysRoom, world: World): number {
 }
 
 /** How many envoys were handed over, and have not arrived anywhere or are still in this bolt's fleet. */
-export function underwayFrom(room: EnvoysRoom, world: World): number {
+export function underwayFrom(room: EnvoysRoom, world: FleetWorld): number {
   const hasArrived = (envoy: EnvoyId): boolean => !room.handed.machines.has(envoy) && !room.ledger.isPromised(envoy);
   const leaving = [...room.handed.leaving.keys()].filter(hasArrived);
   return room.ledger.underway() + offeredBack(room, world).size + leaving.length;
 }
 
-export function underwayReport(room: EnvoysRoom, world: World): Pick<MoveReport, "underway" | "unawaited"> {
+export function underwayReport(room: EnvoysRoom, world: FleetWorld): Pick<MoveReport, "underway" | "unawaited"> {
   const all = room.ephemeral.machines.size === 0 ? [] : [...envoysUnderway(room, world)];
   const isGone = (envoy: EnvoyId): boolean => !room.handed.untold.has(envoy) && !room.handed.leaving.has(envoy);
   const unawaited = all.filter((envoy) => isGone(envoy) && isOfflineEphemeral(room, envoy, world)).length;
   return { underway: underwayFrom(room, world), ...(unawaited > 0 && { unawaited }) };
 }
 
-function* envoysUnderway(room: EnvoysRoom, world: World): Generator<EnvoyId, void, undefined> {
+function* envoysUnderway(room: EnvoysRoom, world: FleetWorld): Generator<EnvoyId, void, undefined> {
   for (const { envoy } of room.ledger.underwayEnvoys()) yield envoy;
   yield* offeredBack(room, world);
 }
@@ -270,7 +276,7 @@ export function homeOf({ hostname, placedBy }: EnvoyRecord, { roster, self }: Wo
 }
 
 /** Envoys that could not be handed over, then those that were and have not arrived. */
-export function stragglers(room: EnvoysRoom, world: World): MoveReport["stragglers"] {
+export function stragglers(room: EnvoysRoom, world: FleetWorld): MoveReport["stragglers"] {
   const named: { envoy: EnvoyId; hostname: Hostname; why: string }[] = [];
   for (const [envoy, { why }] of room.moves.refused) {
     const record = room.ledger.get(envoy)?.record;

@@ -37,6 +37,7 @@ import {
   type OperatorCaller,
 } from "../state.ts";
 import { whyNotAccepted } from "../../../accepted-bolts.ts";
+import type { FleetWorld } from "../../world.ts";
 
 const offerTimeout = ofMs(5_000);
 const relayTimeout = ofMs(10_000);
@@ -126,7 +127,7 @@ export function offer(
 }
 
 /** The record to hand over, if this bolt serves or expects the envoy and the target may take it. */
-function judge(room: EnvoysRoom, text: string, to: BoltId, world: World): Outcome<EnvoyRecord> {
+function judge(room: EnvoysRoom, text: string, to: BoltId, world: FleetWorld): Outcome<EnvoyRecord> {
   const found = findEnvoy(room.ledger, text);
   if (!found.ok) {
     const isElsewhere = found.refusal.code === "ENVOY_UNKNOWN";
@@ -150,7 +151,7 @@ function judge(room: EnvoysRoom, text: string, to: BoltId, world: World): Outcom
 }
 
 /** The refusal for an envoy that this bolt cannot hand over. If the envoy is on its way elsewhere, it says where. */
-function notHere(record: EnvoyRecord, text: string, wanted: BoltId, world: World): Refusal {
+function notHere(record: EnvoyRecord, text: string, wanted: BoltId, world: FleetWorld): Refusal {
   if (!isUnderway(record.state)) return refusals.placementChanged(text, ownName(world));
   const listed = world.machines.rowOf(record.envoy)?.bolt;
   const at = listed === undefined || listed === world.self ? placementOf(record).owner : listed;
@@ -179,12 +180,12 @@ export function takeOffer(
 }
 
 /** The policy that this bolt serves, as named in an offer. */
-function policyReference({ policy }: World): PolicyReference | null {
+function policyReference({ policy }: FleetWorld): PolicyReference | null {
   return policy === null || policy.row === null ? null : { version: policy.version, row: policy.row };
 }
 
 /** Refuses an offer when this bolt serves an older policy than the source (PO-12). */
-function policyBehind(offered: PolicyReference | null, world: World): Refusal | null {
+function policyBehind(offered: PolicyReference | null, world: FleetWorld): Refusal | null {
   if (offered === null) return null;
   const { policies } = world.roster.view();
   const own = world.policy?.row ?? null;

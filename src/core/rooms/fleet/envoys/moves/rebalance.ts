@@ -70,6 +70,7 @@ import {
   type PendingReport,
   type OperatorCaller,
 } from "../state.ts";
+import type { FleetWorld } from "../../world.ts";
 
 export function whyNotRebalance(room: EnvoysRoom, request: RebalanceRequest, world: World): Refusal | null {
   if (request.type === "rebalance-status") return null;
@@ -156,7 +157,7 @@ export function rebalanceReport(
   room: EnvoysRoom,
   rebalance: Rebalance | null,
   plan: MoveReport["plan"],
-  world: World,
+  world: FleetWorld,
 ): MoveReport {
   return {
     bolt: world.self ?? ("" as BoltId),
@@ -290,7 +291,7 @@ export function carryOutMove(room: EnvoysRoom, caller: MoveCaller, request: Move
   ctx.store([moveSetting("drain", after)], [], move);
 }
 
-function whyNot(room: EnvoysRoom, request: MoveRequest, world: World): Refusal | null {
+function whyNot(room: EnvoysRoom, request: MoveRequest, world: FleetWorld): Refusal | null {
   return isRebalance(request) ? whyNotRebalance(room, request, world) : whyNotDrain(room, request, world);
 }
 

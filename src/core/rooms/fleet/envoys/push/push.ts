@@ -32,7 +32,7 @@ import {
 import { limitOf } from "../../../../protocol/tiny-limits.ts";
 import { findBolt, nameOf } from "../../../../roster/names.ts";
 import { hasDeparted } from "../../../../roster/view.ts";
-import type { CallId, World } from "../../../context.ts";
+import type { CallId } from "../../../context.ts";
 import type { MemberReply } from "../../../gather.ts";
 import { failedLaterWrite, failedWrite, whyNoWrites } from "../../../storage.ts";
 import { findEnvoy } from "../records/ledger.ts";
@@ -49,6 +49,7 @@ import {
   type PushOptions,
   type OperatorCaller,
 } from "../state.ts";
+import type { FleetWorld } from "../../world.ts";
 
 type StoredPage = Extract<EnvoysContinuation, { type: "push-stored" }>;
 
@@ -324,7 +325,7 @@ export function answerPushed(
 }
 
 /** The former members at which some of these envoys were left unserved. */
-function formerOwners(names: readonly string[], world: World): { bolt: BoltId; name: string; why: RefusalCode }[] {
+function formerOwners(names: readonly string[], world: FleetWorld): { bolt: BoltId; name: string; why: RefusalCode }[] {
   const left = names.flatMap((name) => world.machines.unservedNamed(name)).filter(({ state }) => state === "held");
   const bolts = [...new Set(left.map(({ placement }) => placement.owner))];
   const former = bolts.filter((bolt) => hasDeparted(world.roster.view(), bolt));
@@ -339,7 +340,7 @@ function withUnreached(
   report: PushReport,
   missing: readonly { readonly bolt: BoltId }[],
   room: EnvoysRoom,
-  world: World,
+  world: FleetWorld,
 ): PushReport {
   const silent = new Set(missing.map(({ bolt }) => bolt));
   const unreached: PushedEnvoy[] = [];

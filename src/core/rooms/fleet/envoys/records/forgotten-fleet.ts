@@ -11,6 +11,7 @@ import { removedRecord } from "./placement-transitions.ts";
 import { reconcileOnce, restartReconciliation } from "./reconciliation.ts";
 import { beginFleetWait, endFleetWait } from "../removals/catch-up.ts";
 import { isEphemeral } from "../../../../pattern/ephemeral.ts";
+import type { FleetWorld } from "../../world.ts";
 
 export function beginRemembering(room: EnvoysRoom, ctx: EnvoysContext): void {
   // Members are asked which envoys they took over even if the old rows never come, because no peer that is reached
@@ -40,7 +41,7 @@ export function rememberFleet(room: EnvoysRoom, rows: readonly FleetRow[], ctx: 
  * A copy may also be from just before a crash, and have ephemeral machines that were forgotten since. One that has given
  * way would exceed the license beside its replacement. So no dead one is taken back, unless a rollout may need it.
  */
-function isLetGo({ runs }: EnvoysRoom, row: FleetRow, { rollout }: World): boolean {
+function isLetGo({ runs }: EnvoysRoom, row: FleetRow, { rollout }: FleetWorld): boolean {
   if (runs.failedAndGone.some(({ envoy }) => envoy === row.envoy)) return true;
   return row.reachability === "offline" && isServedRow(row) && rollout === null && isEphemeral(row);
 }

@@ -26,6 +26,7 @@ import { hasDeparted } from "../../../../roster/view.ts";
 import { arrivalOf } from "../moves/handed.ts";
 import { isFormerName, isFormerRow } from "../../former-names.ts";
 import { whyGone } from "../../../spanner/gone-bolts.ts";
+import type { FleetWorld } from "../../world.ts";
 import type { HeardAgent } from "./own-fleet.ts";
 
 /** The question to all members for their records of an envoy. `text`: a hostname, a key or the beginning of one. */
@@ -100,7 +101,11 @@ export function toLocated(records: readonly EnvoyRecord[]): readonly EnvoyLocati
 }
 
 /** Fills in the last known records of missing bolts, and adds the unserved envoys of former members. */
-export function withLastKnown(replies: readonly MemberReply[], text: string, world: World): readonly MemberReply[] {
+export function withLastKnown(
+  replies: readonly MemberReply[],
+  text: string,
+  world: FleetWorld,
+): readonly MemberReply[] {
   const members = replies.map((one): MemberReply => {
     const found = one.reply === null ? world.locationsFrom(one.bolt, text) : [];
     return found.length === 0 ? one : { bolt: one.bolt, reply: { type: "located", found } };
@@ -116,7 +121,7 @@ export function withLastKnown(replies: readonly MemberReply[], text: string, wor
 }
 
 /** The same for an operator's `text`, without the records of envoys that have given that hostname up since. */
-export function meantBy(replies: readonly MemberReply[], text: string, world: World): readonly MemberReply[] {
+export function meantBy(replies: readonly MemberReply[], text: string, world: FleetWorld): readonly MemberReply[] {
   const isMeant = ({ envoy, hostname, state, placement }: EnvoyLocation): boolean => {
     const found = { envoy, hostname, ...placement };
     if (state === "held") return !isFormerRow(text, found, placement.owner, world);
@@ -129,7 +134,7 @@ export function meantBy(replies: readonly MemberReply[], text: string, world: Wo
 }
 
 /** The latest record of an envoy without asking anyone: this bolt's own, or the last known one of another bolt. */
-export function lastKnown(ledger: Ledger, envoy: FleetKey, world: World): readonly HeldRecord[] {
+export function lastKnown(ledger: Ledger, envoy: FleetKey, world: FleetWorld): readonly HeldRecord[] {
   const replies = world.roster.view().members.map(({ id }): MemberReply => {
     const isSelf = id === world.self;
     return {
@@ -339,7 +344,7 @@ function removedRow({ envoy, hostname }: EnvoyRecord, { fence, generation }: Pla
  * The hostname of an agent that belongs to the fleet: this bolt serves it, or the local copies of other bolts' fleets
  * show it as served. No bolt is asked. Null for an unknown or removed agent, and on a bolt that is out of its spanner.
  */
-export function hostnameInFleet(ledger: Ledger, key: FleetKey, world: World): Hostname | null {
+export function hostnameInFleet(ledger: Ledger, key: FleetKey, world: FleetWorld): Hostname | null {
   if (world.phase === "removed" || world.phase === "left") return null;
   const record = ledger.recordOrRemoval(key.envoy);
   if (record?.state.type === "held") return record.hostname;
@@ -355,7 +360,7 @@ export function hostnameInFleet(ledger: Ledger, key: FleetKey, world: World): Ho
 }
 
 /** Refuses a hostname that another key has at another bolt, which may have owned that name earlier (PL-15). */
-export function takenElsewhere({ envoy, hostname }: FleetKey, world: World): Refusal | null {
+export function takenElsewhere({ envoy, hostname }: FleetKey, world: FleetWorld): Refusal | null {
   const { members, fenced } = world.roster.view();
   const others = members.filter(({ id }) => id !== world.self && !fenced.has(id));
   const named = others.flatMap(({ id }) => world.locationsFrom(id, hostname));

@@ -17,7 +17,7 @@ import type { BoltId, EnvoyId } from "../../../../kernel/id.ts";
 import { after, micros, ofMs, type Micros } from "../../../../kernel/time.ts";
 import { takenMax, type EnvoyLocation, type PeerReply } from "../../../../protocol/peer.ts";
 import { limitOf } from "../../../../protocol/tiny-limits.ts";
-import type { CallId, CallOutcome, RoomEvent, World } from "../../../context.ts";
+import type { CallId, CallOutcome, World } from "../../../context.ts";
 import type { EnvoysContext, EnvoysRoom, Reconciliation } from "../state.ts";
 import { arrivedState, removedRecord } from "./placement-transitions.ts";
 import { writeRecord, writeRecords } from "./record-writer.ts";
@@ -25,6 +25,7 @@ import { accepts } from "../../../accepted-bolts.ts";
 import { isMovable } from "../moves/arrivals.ts";
 import { arrivalOf } from "../moves/handed.ts";
 import { hasPush } from "../push/push.ts";
+import type { FleetEvent } from "../../events.ts";
 import { toLocated } from "./lookup.ts";
 
 type Taken = Extract<PeerReply, { type: "reconcile-envoys" }>;
@@ -81,7 +82,7 @@ export function reconcileOnce({ reconciliation }: EnvoysRoom, { world }: EnvoysC
  */
 export function onServedElsewhere(
   room: EnvoysRoom,
-  { at }: Extract<RoomEvent, { type: "served-elsewhere" }>,
+  { at }: Extract<FleetEvent, { type: "served-elsewhere" }>,
   ctx: EnvoysContext,
 ): void {
   const { now, config, links } = ctx.world;

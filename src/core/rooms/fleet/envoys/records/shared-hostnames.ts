@@ -10,6 +10,7 @@ import { nameOf } from "../../../../roster/names.ts";
 import { pairingOf } from "../../../../roster/pairs.ts";
 import type { Routing } from "../../../../roster/routing.ts";
 import type { World } from "../../../context.ts";
+import type { FleetWorld } from "../../world.ts";
 import type { Ledger } from "./ledger.ts";
 
 const named = 20;
@@ -37,7 +38,7 @@ export class SharedHostnames {
   }
 
   /** The first of these hostnames. The fleet of a bolt without a stream may be outdated, and is not looked at. */
-  find(world: World): readonly Hostname[] {
+  find(world: FleetWorld): readonly Hostname[] {
     const found = new Set(this.#ledger.sharedHostnames());
     if (world.links.size > 0 && this.#ledger.held() > 0) this.#followRouting(world);
     const asksAll = this.#strays.size * world.links.size <= lookUpsMax;
@@ -73,7 +74,7 @@ export class SharedHostnames {
     for (const envoy of this.#ledger.heldEnvoys()) this.follow(envoy, self);
   }
 
-  #hasOtherKey(bolt: BoltId, own: EnvoyId, hostname: Hostname, world: World): boolean {
+  #hasOtherKey(bolt: BoltId, own: EnvoyId, hostname: Hostname, world: FleetWorld): boolean {
     return world.locationsFrom(bolt, hostname).some((there) => {
       if (there.envoy === own || there.hostname !== hostname || there.state !== "held") return false;
       // The row may be from before a rename.

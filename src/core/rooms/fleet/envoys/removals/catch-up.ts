@@ -19,8 +19,9 @@
 import type { BoltId } from "../../../../kernel/id.ts";
 import { cover } from "../../../../kernel/coverage.ts";
 import { after, earliest, micros, ofMs, type Micros } from "../../../../kernel/time.ts";
-import { staleIntervals, type WaitsView, type World } from "../../../context.ts";
+import { staleIntervals, type World } from "../../../context.ts";
 import type { EnvoysRoom } from "../state.ts";
+import type { WaitsView } from "../../world.ts";
 import type { CatchUp, ParkedRequest, RunningExchange } from "./removals-state.ts";
 
 /** However long `stale_after` is, a bolt that restarts alone is out of service no longer than this. */

@@ -7,7 +7,12 @@
  *
  * A bolt that has moved to another spanner signs all pages anew, because that spanner may not know their writers.
  */
-import { canEnrollAbove, compareHeights, comparePlacements, type Placement } from "../../../../fleet-model/placement.ts";
+import {
+  canEnrollAbove,
+  compareHeights,
+  comparePlacements,
+  type Placement,
+} from "../../../../fleet-model/placement.ts";
 import {
   encodeEntry,
   encodePageHeader,

@@ -20,6 +20,7 @@ import { whyNoWrites } from "../../../storage.ts";
 import { conflictOf } from "../check-in/unconfirmed.ts";
 import { lastKnown } from "../records/lookup.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
+import type { FleetWorld } from "../../world.ts";
 import { removalsInForce } from "./enforcement.ts";
 import { announce } from "./log-writer.ts";
 import { heightKey } from "./removal-log.ts";
@@ -92,7 +93,7 @@ function envoysOf({ ledger }: EnvoysRoom, { bolt, isAfterCut }: Choice): Set<Env
  * The chosen removals that keep an envoy out, one for each height and the highest first. There are none if another
  * removal is higher, or if the machine has enrolled again.
  */
-function standingRemovals({ ledger }: EnvoysRoom, envoy: EnvoyId, choice: Choice, world: World): Removal[] {
+function standingRemovals({ ledger }: EnvoysRoom, envoy: EnvoyId, choice: Choice, world: FleetWorld): Removal[] {
   const { bolt, isAfterCut, hasAllSigned } = choice;
   const standing = removalsInForce(ledger, envoy, world);
   const signedByOthers = new Set(standing.flatMap(({ writer, last }) => (writer === bolt ? [] : [heightKey(last)])));

@@ -28,6 +28,7 @@ import type { World } from "../../../context.ts";
 import type { EnvoysRoom } from "../state.ts";
 import type { ListedFleet } from "../../../../protocol/machines.ts";
 import { withoutTag } from "../../../../pattern/ephemeral.ts";
+import type { FleetWorld } from "../../world.ts";
 
 const lastsMs = { replaced: hourMs, atMost: 24 * hourMs } as const;
 
@@ -68,7 +69,7 @@ function withinLimit(machines: readonly FailedMachine[]): FailedMachine[] {
 }
 
 /** Drops the machines that are no reason to warn any more, and returns the writes for that. */
-export function dropSettled(room: EnvoysRoom, world: World): Write[] {
+export function dropSettled(room: EnvoysRoom, world: FleetWorld): Write[] {
   const { failedAndGone } = room.runs;
   if (failedAndGone.length === 0) return [];
   // The fleet of a silent bolt may be older than the failure.

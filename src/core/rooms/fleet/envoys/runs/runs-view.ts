@@ -1,13 +1,13 @@
 /** Shows the series, the hours and the missing runs of this bolt to the room that answers questions. */
 import { shortened } from "../../../../fleet-model/run-series.ts";
 import { leftBoltsMax, type RunsView } from "../../../../protocol/runs.ts";
-import type { World } from "../../../context.ts";
 import type { EnvoysRoom } from "../state.ts";
+import type { FleetWorld } from "../../world.ts";
 import { awaitedBolts, wouldBeKept } from "./fetching.ts";
 import { currentFailures } from "./series.ts";
 import { dropSettled, failedGroups } from "./failed-and-gone.ts";
 
-export function runsView(room: EnvoysRoom, world: World): RunsView {
+export function runsView(room: EnvoysRoom, world: FleetWorld): RunsView {
   const { runs, served } = room;
   return {
     candidates: () => [...runs.failures.keys()],

@@ -29,6 +29,7 @@ import { arrivedState, removedRecord } from "../records/placement-transitions.ts
 import { isFull, mustWait, writeRecords } from "../records/record-writer.ts";
 import * as refusals from "../refusals.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
+import type { FleetWorld } from "../../world.ts";
 
 type Found = CopiedEnvoysPage["found"];
 
@@ -117,7 +118,7 @@ function holdsName({ state }: EnvoyRecord): boolean {
 }
 
 /** The record to store for a copied one; null when it is no news here, or the agent may never take its placement. */
-export function recordFrom(copied: EnvoyRecord, room: EnvoysRoom, world: World): EnvoyRecord | null {
+export function recordFrom(copied: EnvoyRecord, room: EnvoysRoom, world: FleetWorld): EnvoyRecord | null {
   const { envoy, hostname, placedBy, state } = copied;
   const own = room.ledger.get(envoy)?.record;
   const placement = placementOf(copied);
@@ -145,7 +146,7 @@ function isNewRemoval(own: EnvoyRecord | undefined, last: Placement): boolean {
 }
 
 /** Whether some bolt serves the envoy by a higher placement: it has enrolled again since the copy was made. */
-function isServedAbove(copied: EnvoyRecord, world: World): boolean {
+function isServedAbove(copied: EnvoyRecord, world: FleetWorld): boolean {
   const known = world.roster.view().members.flatMap(({ id }) => world.locationsFrom(id, copied));
   return known.some(
     ({ state, placement }) => state === "held" && comparePlacements(placement, placementOf(copied)) > 0,

@@ -8,7 +8,6 @@ import { mainAddressOf } from "../../../../fleet-model/packed-facts.ts";
 import { append } from "../../../../kernel/collections.ts";
 import type { EnvoyId } from "../../../../kernel/id.ts";
 import { isEphemeral } from "../../../../pattern/ephemeral.ts";
-import type { World } from "../../../context.ts";
 import { whyGone } from "../../../spanner/gone-bolts.ts";
 import { heldFacts, RowFacts } from "../facts.ts";
 import { detailOf } from "../presence.ts";
@@ -16,9 +15,10 @@ import type { QueryRoom } from "../state.ts";
 import { unservedAt } from "../unserved/unserved.ts";
 import { factIndexOf } from "../../../../fleet-model/fact-index.ts";
 import type { FleetTree } from "../../../../fleet-model/fleet-tree.ts";
+import type { FleetWorld } from "../../world.ts";
 
 /** The rows of a gone bolt stand still, so a machine that no other bolt has heard since counts as offline. */
-export function displacedAmong(room: QueryRoom, rows: readonly SourcedRow[], world: World): ReadonlySet<EnvoyId> {
+export function displacedAmong(room: QueryRoom, rows: readonly SourcedRow[], world: FleetWorld): ReadonlySet<EnvoyId> {
   const dead = new Map<string, EnvoyId[]>();
   const unknown: EnvoyId[] = [];
   for (const { row, bolt } of rows) {

@@ -1,7 +1,6 @@
 /** Gives the listing (listing.ts) to the other rooms. */
 import { FleetTree } from "../../../../fleet-model/fleet-tree.ts";
 import type { ListedFleet, MachinesView } from "../../../../protocol/machines.ts";
-import type { World } from "../../../context.ts";
 import { tableOf } from "../facts.ts";
 import { findRows } from "../replicas.ts";
 import type { QueryRoom } from "../state.ts";
@@ -10,6 +9,7 @@ import { listingOf, servedIn, type Listing, type Supposing } from "./listing.ts"
 import type { BoltId } from "../../../../kernel/id.ts";
 import type { FleetRow } from "../../../../fleet-model/fleet-row.ts";
 import { compareHeights } from "../../../../fleet-model/placement.ts";
+import type { FleetWorld } from "../../world.ts";
 import { movingIn } from "./moving.ts";
 import { Ranking } from "./ranking.ts";
 
@@ -18,7 +18,7 @@ import { Ranking } from "./ranking.ts";
  * two steps nothing may change. The others ask about gone bolts, and every check-in may call them. They skip that work,
  * since a listing always has the machines that this bolt has taken from a gone one (`ownReport`).
  */
-export function machinesView(room: QueryRoom, world: World, isInStep: () => boolean): MachinesView {
+export function machinesView(room: QueryRoom, world: FleetWorld, isInStep: () => boolean): MachinesView {
   const current = (supposing?: Supposing): Listing => {
     if (isInStep() && world.self !== null) room.ownFleet.upToDate(world);
     return listingOf(room, world, supposing);

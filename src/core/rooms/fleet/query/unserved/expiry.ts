@@ -9,11 +9,15 @@ import type { BoltId } from "../../../../kernel/id.ts";
 import { toMs } from "../../../../kernel/time.ts";
 import { isEphemeral } from "../../../../pattern/ephemeral.ts";
 import { usualForgetAfter } from "../../../../protocol/ephemeral.ts";
-import type { World } from "../../../context.ts";
 import type { QueryRoom } from "../state.ts";
+import type { FleetWorld } from "../../world.ts";
 
 /** Time stands still during a rollout, since its version may be why those machines have found no other bolt. */
-export function hasExpired(room: QueryRoom, gone: BoltId, { roster, rollout, config, wallMs, now }: World): boolean {
+export function hasExpired(
+  room: QueryRoom,
+  gone: BoltId,
+  { roster, rollout, config, wallMs, now }: FleetWorld,
+): boolean {
   const { byId, fenced } = roster.view();
   const standing = byId.get(gone)?.standing;
   const rows = [...(fenced.get(gone) ?? []), ...(standing !== undefined && "row" in standing ? [standing.row] : [])];

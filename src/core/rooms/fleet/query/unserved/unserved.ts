@@ -17,6 +17,7 @@ import { goneBolts, whyGone } from "../../../spanner/gone-bolts.ts";
 import type { QueryRoom } from "../state.ts";
 import { lastFleetOf } from "./inherited.ts";
 import { listingOf, type Listing, servedIn } from "../machines/listing.ts";
+import type { FleetWorld } from "../../world.ts";
 
 /** The unserved envoys of one bolt. */
 export interface UnservedFleet {
@@ -49,7 +50,7 @@ export function hasUnserved(room: QueryRoom, bolt: BoltId, world: World): boolea
 }
 
 /** The former members that a list of envoys has to read, because they have unserved envoys or may have. */
-export function formerSources(room: QueryRoom, world: World): readonly BoltId[] {
+export function formerSources(room: QueryRoom, world: FleetWorld): readonly BoltId[] {
   if (goneBolts(world).length === 0) return [];
   const listed = world.machines.fleets().flatMap(({ bolt }) => (bolt === world.self ? [] : bolt));
   const bolts = new Set([...listed, ...awaitedFleets(room)]);

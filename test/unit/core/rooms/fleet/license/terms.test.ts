@@ -2,7 +2,13 @@
 import { expect, test } from "vitest";
 import { decodeUtf8, encodeUtf8 } from "../../../../../../src/core/kernel/utf8.ts";
 import { parseLicense, termsFault } from "../../../../../../src/core/rooms/fleet/license/terms.ts";
-import { authorityKey, goodTerms, licenseSignatures, signedFile, thisMachine } from "../../../../../support/licenses.ts";
+import {
+  authorityKey,
+  goodTerms,
+  licenseSignatures,
+  signedFile,
+  thisMachine,
+} from "../../../../../support/licenses.ts";
 
 const text = decodeUtf8(signedFile()) ?? "";
 

@@ -11,7 +11,12 @@ import { drifts, statuses } from "../../../../../../src/core/fleet-model/run-cod
 import { required } from "../../../../../../src/core/kernel/assert.ts";
 import { Random } from "../../../../../../src/core/kernel/random.ts";
 import type { Hostname } from "../../../../../../src/core/pattern/hostname.ts";
-import { allEnvoys, envoySorts, type EnvoyFilter, type EnvoyQuery } from "../../../../../../src/core/protocol/envoys.ts";
+import {
+  allEnvoys,
+  envoySorts,
+  type EnvoyFilter,
+  type EnvoyQuery,
+} from "../../../../../../src/core/protocol/envoys.ts";
 import { comparePositions, positionOf } from "../../../../../../src/core/protocol/envoy-order.ts";
 import { rowMatcher } from "../../../../../../src/core/rooms/fleet/query/envoy-scan.ts";
 import { groupingOf, nextStep, pageAt } from "../../../../../../src/core/rooms/fleet/query/offset-search.ts";

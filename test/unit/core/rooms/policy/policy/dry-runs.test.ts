@@ -1,7 +1,11 @@
 /** What bolts do for dry runs: catalogs of published versions, and jobs for the agent of one machine. */
 import { expect, test } from "vitest";
 import { ownSoftware, type AgentReply } from "../../../../../../src/core/fleet-model/agent.ts";
-import { dryRunLimits, type DryRunQuestion, type DryRunReport } from "../../../../../../src/core/fleet-model/dry-run.ts";
+import {
+  dryRunLimits,
+  type DryRunQuestion,
+  type DryRunReport,
+} from "../../../../../../src/core/fleet-model/dry-run.ts";
 import { equalBytes } from "../../../../../../src/core/kernel/bytes.ts";
 import { encodeCatalog, encodePolicy } from "../../../../../../src/core/policy/codec.ts";
 import type { BoltConfig } from "../../../../../../src/core/rooms/context.ts";
