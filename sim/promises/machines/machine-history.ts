@@ -84,6 +84,7 @@ export class MachineHistory {
     this.#checkinUs = checkinUs;
   }
 
+  /** Whether a bolt may take it for another machine, as after a clone or a rename, or may have removed it. */
   get isConfused(): boolean {
     return this.isMistakable || this.mayBeRemoved;
   }

@@ -2,6 +2,16 @@
  * Checks that a rollout pauses while more machines are suspect than its budgets take, and halts once more have failed
  * than its plan tolerates (R1). Its bolts say so, name the machines, and give no further machine the version. Each bolt
  * answers for its own machines, also in a partition, and for those of the bolts that it hears.
+ *
+ * At each look at a bolt, this lists the bolt's duties from what the machines really went through:
+ *
+ *   duty    when
+ *   halt    more machines of a wave have failed, or are silent without a budget, than the plan tolerates
+ *   halt    more machines than the budget for silence takes have stayed silent, while the links were fine
+ *   pause   more machines are suspect, as failed or as silent, than that budget takes
+ *   pause   a role has lost more ephemeral machines than it may (losses.ts)
+ *
+ * A duty that has stood for `#graceUs` must show in the bolt's status, and from then on no machine gets the version.
  */
 import type { RolloutBrief } from "../../../src/core/protocol/rollouts.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -19,6 +29,18 @@ import { isHarmed } from "./waves.ts";
 /** A pause names so many machines. */
 const namedMax = 10;
 
+/** The steps between a machine's bad news and the reaction of every bolt. */
+const reaction = {
+  /** A bolt counts ten times in a check-in interval. Its own count, its report and the peer's count take one round each. */
+  checkins: 0.3,
+  /** Reports of mere counts are spaced by 200 ms for each member; this leaves a margin. */
+  perBoltUs: 250_000,
+  /** The report, and the row of a halt, each cross the network, and their answers return. */
+  trips: 4,
+  /** For the commits and signatures on the way. */
+  slackUs: 1_000_000,
+} as const;
+
 /** What a bolt has to do about some machines. */
 interface Duty {
   readonly act: "pause" | "halt";
@@ -34,7 +56,7 @@ export class Budgets implements RolloutJudge {
   readonly #harmBounds: HarmBounds;
   readonly #losses: Losses;
   /** The duties of each bolt at its last view, by their texts, and since when it has had each. */
-  readonly #owed = new Map<SimProcess, ReadonlyMap<string, number>>();
+  readonly #dutiesSince = new Map<SimProcess, ReadonlyMap<string, number>>();
   /** The views at which a bolt has had the time to stop, each with the reason. */
   readonly #stopped = new WeakMap<RolloutView, Duty>();
 
@@ -46,16 +68,16 @@ export class Budgets implements RolloutJudge {
 
   onView(view: RolloutView): void {
     const { server, rollout, brief } = view;
-    const before = this.#owed.get(server);
-    this.#owed.delete(server);
+    const before = this.#dutiesSince.get(server);
+    this.#dutiesSince.delete(server);
     if (brief === undefined) return;
     const counted = this.#countedBy(server, rollout);
     const why = this.#losses.whyPause(view);
     if (counted.length === 0 && why === null) return;
     const forLosses: Duty[] = why === null ? [] : [{ act: "pause", why, names: [], isForLosses: true }];
     const { nowUs } = this.#scene.world.loop;
-    const owed = new Map<string, number>();
-    this.#owed.set(server, owed);
+    const since = new Map<string, number>();
+    this.#dutiesSince.set(server, since);
     for (const duty of [...this.#halts(view, counted), ...this.#pauses(view, counted), ...forLosses]) {
       if (!this.#scene.judges(`R1 a rollout that has to ${duty.act} does`, this.#harmBounds.isAble(server))) continue;
       // Further halts are written one at a time, with a rest between them, so each gives the next more time.
@@ -67,7 +89,7 @@ export class Budgets implements RolloutJudge {
         duty.why,
       ].join(" ");
       const sinceUs = before?.get(key) ?? nowUs;
-      owed.set(key, sinceUs);
+      since.set(key, sinceUs);
       if (nowUs - sinceUs < this.#graceUs()) continue;
       if (!this.#stopped.has(view)) this.#stopped.set(view, duty);
       const neglect = neglectOf(duty, brief);
@@ -78,39 +100,44 @@ export class Budgets implements RolloutJudge {
   onGiven(view: RolloutView, machine: MachineHistory): void {
     const { server, rollout } = view;
     const { why, isForLosses = false } = this.#stopped.get(view) ?? {};
+    // A pause for losses ends by new evidence, so a substitute and a machine that needs the repair still get the version.
     if (isForLosses && (rollout.substitutes.has(machine.hostname) || isHarmed(machine))) return;
+    // A machine that already runs the version is only given it again. A clone or a renamed one cannot be told apart.
     if (why !== undefined && rollout.changes(machine) === true && !machine.isConfused && !rollout.seriesOf(machine))
       this.#scene.fail("R1", server, `gives ${rollout.name} to ${machine.hostname}, although ${why}`);
   }
 
-  /** A bolt counts ten times in an interval. Its report waits for its turn, and the bolt that gets it has to count too. */
+  /** The time that a bolt gets to do a duty. */
   #graceUs(): number {
     const { world, scenario } = this.#scene;
-    return 0.3 * scenario.bolts.checkin + 250_000 * world.processes.length + 4 * world.calm.latencyUs + 1_000_000;
+    const { checkins, perBoltUs, trips, slackUs } = reaction;
+    const reportUs = perBoltUs * world.processes.length;
+    return checkins * scenario.bolts.checkin + reportUs + trips * world.calm.latencyUs + slackUs;
   }
 
   /** The machines with any bad news that the server has to count. */
   #countedBy(server: SimProcess, rollout: Rollout): HarmBound[] {
     return this.#harmBounds.of(rollout).filter((one) => {
-      if (!hasOffended(one) && !one.isSuspect() && one.silentForUs() <= 0) return false;
+      if (!hasFailed(one) && !one.isSuspect() && one.silentForUs() <= 0) return false;
       if (rollout.mayBeExcused(one.machine) || rollout.mayBeHeld(one.machine)) return false;
-      return one.server === server || this.#heeds(server, one.server, rollout);
+      return one.server === server || this.#mustCount(server, one.server, rollout);
     });
   }
 
-  /** After a resume, a bolt may count fewer machines of others than there are. */
-  #heeds(server: SimProcess, peer: SimProcess, rollout: Rollout): boolean {
+  /** Whether a bolt has to count the machines of a peer. After a resume it may count fewer than there are. */
+  #mustCount(server: SimProcess, peer: SimProcess, rollout: Rollout): boolean {
     const served = peer.status()?.rollout && peer.status()?.policy;
     const marks = server.status()?.bolts.find(({ id }) => id === peer.id)?.marks;
     const isMember = marks?.every((mark) => mark !== "fenced" && mark !== "orphaned") === true;
     const takesPart = isMember && !!served && keyOf(served) === keyOf(rollout.served) && !rollout.mayBeSkipped(peer);
-    const isHeeded = takesPart && rollout.orders("rollout-resume").length === 0 && this.#harmBounds.hears(server, peer);
-    return this.#scene.judges("R1 a bolt counts the suspects of another", isHeeded);
+    const mustCount =
+      takesPart && rollout.orders("rollout-resume").length === 0 && this.#harmBounds.hears(server, peer);
+    return this.#scene.judges("R1 a bolt counts the suspects of another", mustCount);
   }
 
   /** Only a machine's own bolt halts for it. The judge of halts sees that the others follow. */
   #halts({ server, rollout }: RolloutView, counted: readonly HarmBound[]): Duty[] {
-    const troubled = counted.filter((one) => hasOffended(one) || (one.silentForUs() > 0 && one.lacksSilenceBudget()));
+    const troubled = counted.filter((one) => hasFailed(one) || (one.silentForUs() > 0 && one.lacksSilenceBudget()));
     const duties = troubled.flatMap((one): Duty[] => {
       const { hostname } = one.machine;
       const wave = rollout.waveOf(one.machine);
@@ -119,14 +146,13 @@ export class Budgets implements RolloutJudge {
       const why = `${hostname} ${one.offense ?? "is silent and has no budget"}`;
       return isOver && one.server === server ? [{ act: "halt", why, names: [hostname] }] : [];
     });
+    // Dividing by `bakeShare` allows for a bolt's clock being off by a tenth.
     const lastingUs = (stated.lastingCheckins * this.#scene.scenario.bolts.checkin) / bakeShare;
     const gone = counted.filter((one) => one.silentForUs() > lastingUs);
     const isOwn = gone.some((one) => one.server === server) && server.config.policyAccept === null;
-    if (
-      isOwn &&
-      this.#areTooMany(rollout, "silent", gone) &&
-      this.#scene.world.calm.clearForUs("links") > 2 * lastingUs
-    )
+    // A bolt may measure the silence anew when its links return, so they must have been fine for twice that time.
+    const wereLinksFine = this.#scene.world.calm.clearForUs("links") > 2 * lastingUs;
+    if (isOwn && this.#areTooMany(rollout, "silent", gone) && wereLinksFine)
       duties.push({ act: "halt", why: `${namesOf(gone).join(", ")} stay silent`, names: [] });
     return duties;
   }
@@ -141,18 +167,18 @@ export class Budgets implements RolloutJudge {
     });
   }
 
-  /** A machine that is tolerated leaves the budget. */
+  /** Whether the suspects exceed their budget, which grows with the machines that have the version, plus the tolerance. */
   #areTooMany(rollout: Rollout, suspicion: Suspicion, suspects: readonly HarmBound[]): boolean {
     if (!rollout.hasBudgets || suspects.length < 2) return false;
-    const spared = this.#scene.machines
+    const notGiven = this.#scene.machines
       .all()
       .filter(({ deliveries }) => [...deliveries.values()].every(({ staged }) => !staged));
-    const given = this.#scene.world.envoys.length - spared.length;
+    const given = this.#scene.world.envoys.length - notGiven.length;
     return suspects.length > budgetOf(suspicion, given) + rollout.toleratedInAll();
   }
 }
 
-function hasOffended({ offense, isRemoved }: HarmBound): boolean {
+function hasFailed({ offense, isRemoved }: HarmBound): boolean {
   return offense !== null && !isRemoved;
 }
 
@@ -165,10 +191,10 @@ function neglectOf({ act, names, suspicion, isForLosses }: Duty, { halts, pause 
   if (isForLosses && pause !== undefined) return null;
   if (halts.length === 0 && (act === "halt" || (pause?.why ?? "hurt") === "hurt")) return `does not ${act}`;
   const named: readonly string[] = pause?.hostnames ?? halts.flatMap(({ hostnames }) => hostnames);
-  const isWhole =
+  const namesAll =
     act === "pause"
       ? pause?.why === suspicion && pause?.isForLosses !== true && named.length < namedMax
       : halts.length < listedMax && halts.every(({ machines, hostnames }) => machines === hostnames.length);
-  const unnamed = isWhole ? names.find((hostname) => !named.includes(hostname)) : undefined;
+  const unnamed = namesAll ? names.find((hostname) => !named.includes(hostname)) : undefined;
   return unnamed === undefined ? null : `does not name ${unnamed} in the ${act} of`;
 }

@@ -1,6 +1,20 @@
 /**
- * Judges the ephemeral machines that are gone (WV-128). A cloud ends machines all day, but it also ends exactly those that
- * a version has broken. The two differ in how many others come through their bake, so each role earns its excuses by bakes.
+ * Decides whether an ephemeral machine that is gone speaks against the version that it was given (WV-128).
+ *
+ * A cloud ends machines all day, but it also ends those that a version has broken. The difference shows in the other
+ * machines of the same role (the same token pattern): under a good version most of them finish their bake. So a role
+ * has an allowance of losses, which grows with its finished bakes. The first line that fits gives the verdict:
+ *
+ *   the machine that is gone                                       verdict
+ *   was at the first boot that tests its role                      pending while it may be rebooting, then unexcused
+ *   was failing, or an earlier version hurt it                     usual; unexcused if its role has no finished bake
+ *   stood in for a canary that has not proved the version          unexcused
+ *   is its role's second lost first boot, and none has passed      unexcused
+ *   is within the allowance, and needs no substitute or has one    lost
+ *   is within the allowance, and lacks a substitute                pending while one may be booting, then usual
+ *   would be within it if the bakes under way were finished        pending
+ *   has only just gone, without a sign-off, and has a budget       suspect
+ *   is any other                                                   unexcused
  */
 import { cover } from "../../../kernel/coverage.ts";
 import { budgets } from "../../../policy/plan.ts";
@@ -17,23 +31,29 @@ import { becomeAway, becomeFailed, becomeLost, liftTrouble } from "./transitions
 import { awaySince, isTriedBoot, type Watch } from "./watch-state.ts";
 import { failsAnew, isExcused, isExempt, wasHurtEarlier } from "./watch.ts";
 
-/**
- * `lost`: it counts no more. `pending`: it counts nowhere yet, and the rollout pauses. `suspect`: the rollout pauses, and it
- * counts against the budget for silence. `unexcused`: it is silent without a budget. `usual`: it is judged like any machine.
- */
-type Verdict = "lost" | "pending" | "suspect" | "unexcused" | "usual";
+type Verdict =
+  /** It is excused, and counts no more. */
+  | "lost"
+  /** It counts nowhere yet, and the rollout pauses until more is known. */
+  | "pending"
+  /** The rollout pauses, and the machine counts against the budget for silence. */
+  | "suspect"
+  /** It counts as silent at once, with no budget. */
+  | "unexcused"
+  /** It is judged like a permanent machine that is offline. */
+  | "usual";
 
 /** What the verdicts of one round share. */
 interface Round {
   readonly watches: readonly Watch[];
-  /** The counts of the roles, in which pending machines are lost already. */
+  /** The counts by role. Pending machines count as lost here, so that they use up the allowance. */
   readonly totals: Roles;
   /** The roles that were searched for a substitute in vain. A group that is scaled to zero would be searched for each machine. */
-  readonly bare: Set<string | null>;
+  readonly withoutSubstitute: Set<string | null>;
 }
 
 /** The key under which all roles are counted together. */
-const fleet = "*";
+const allRoles = "*";
 
 /** Begins each round. The tally leaves out the machines that are lost or pending. */
 export function judgeRoles(scene: Scene): void {
@@ -54,8 +74,8 @@ function judgeGone(scene: Scene, watches: readonly Watch[]): readonly Hostname[]
   } = scene;
   const pauses = world.pauses();
   const totals: Roles = new Map();
-  for (const [role, counts] of state.roles.counts) for (const key of [role, fleet]) addTo(totals, key, counts);
-  const round: Round = { watches, totals, bare: new Set() };
+  for (const [role, counts] of state.roles.counts) for (const key of [role, allRoles]) addTo(totals, key, counts);
+  const round: Round = { watches, totals, withoutSubstitute: new Set() };
   return watches.flatMap((watch) => {
     const { envoy, hostname, role, phase, past } = watch;
     const isJudged = phase.is !== "lost" && phase.is !== "failed" && !isExempt(watch) && !isExcused(watch, scene);
@@ -65,7 +85,7 @@ function judgeGone(scene: Scene, watches: readonly Watch[]): readonly Hostname[]
     const verdict = isTrialBoot(watch, scene) ? judgeTrialBoot(scene, watch) : verdictOn(scene, watch, round);
     if (verdict === "unexcused") state.roles.unexcused.add(envoy);
     if (verdict !== "lost" && verdict !== "pending") return verdict === "suspect" ? hostname : [];
-    for (const key of [role, fleet]) addTo(totals, key, { lost: 1, vanished: Number(!past.hasLeftWell) });
+    for (const key of [role, allRoles]) addTo(totals, key, { lost: 1, vanished: Number(!past.hasLeftWell) });
     if (verdict === "lost") {
       cover("the loss of an ephemeral machine was excused");
       becomeLost(state, watch);
@@ -77,7 +97,7 @@ function judgeGone(scene: Scene, watches: readonly Watch[]): readonly Hostname[]
   });
 }
 
-/** A bolt that restarts measures the time anew, which must not end a halt. */
+/** Whether it has been away too briefly to count. One that a halt names never has, although a restart resets the time. */
 function hasJustGone(watch: Watch, scene: Scene): boolean {
   return !hasLasted(awaySince(watch), scene) && !silencedIn(scene).has(watch.envoy);
 }
@@ -97,32 +117,33 @@ function judgeTrialBoot(scene: Scene, watch: Watch): Verdict {
   return "unexcused";
 }
 
-function verdictOn(scene: Scene, watch: Watch, { watches, totals, bare }: Round): Verdict {
+function verdictOn(scene: Scene, watch: Watch, { watches, totals, withoutSubstitute }: Round): Verdict {
   // A failure is never excused as a loss. Where it is all that a role has shown, no budget takes it either.
   if (!runsWell(watch, scene) || wasHurtEarlier(watch, scene.rollout))
     return countsOf(totals, watch.role).baked === 0 ? "unexcused" : "usual";
   if (watch.standsFor !== null && isUnprovedCanary(scene, watch.standsFor)) return "unexcused";
   if (isSecondLostBoot(watch, watches, totals)) return "unexcused";
   const isRecent = hasJustGone(watch, scene);
-  if (isEarned(watch, totals, ({ baked }) => baked)) {
-    if (!bare.has(watch.role) && !lacksSubstitute(scene, watch, watches)) return "lost";
-    if (countsOf(totals, watch.role).baked === 0) bare.add(watch.role);
+  if (isWithinAllowance(watch, totals, ({ baked }) => baked)) {
+    if (!withoutSubstitute.has(watch.role) && !lacksSubstitute(scene, watch, watches)) return "lost";
+    if (countsOf(totals, watch.role).baked === 0) withoutSubstitute.add(watch.role);
     // Its replacement may be booting. If none comes, nothing says that the version was not the cause.
     return isRecent ? "pending" : "usual";
   }
   // In a large group, several machines go before the first bakes can have ended.
-  if (isEarned(watch, totals, ({ baked, baking }) => baked + baking)) return "pending";
+  if (isWithinAllowance(watch, totals, ({ baked, baking }) => baked + baking)) return "pending";
   const mayBeRebooting = isRecent && !watch.past.hasLeftWell && hasSilenceBudget(watch, scene);
   return mayBeRebooting ? "suspect" : "unexcused";
 }
 
 /**
- * Whether so many bakes pay for one more loss. Machines that do not sign off are counted across the roles as well, or a
- * version could power off one machine in each of many small groups.
+ * Whether the role may lose one more machine: the first is free, and each further one needs `bakesPerLoss` bakes. A
+ * machine that vanishes without a sign-off looks like a broken one, so it needs more. Those are counted across all
+ * roles as well, or a version could power off one machine in each of many small groups.
  */
-function isEarned({ role, past }: Watch, totals: Roles, bakesOf: (counts: RoleCounts) => number): boolean {
+function isWithinAllowance({ role, past }: Watch, totals: Roles, bakesOf: (counts: RoleCounts) => number): boolean {
   const own = countsOf(totals, role);
   const { signedOff, vanished } = budgets.bakesPerLoss;
   if (own.lost * signedOff > bakesOf(own)) return false;
-  return past.hasLeftWell || [own, countsOf(totals, fleet)].every((one) => one.vanished * vanished <= bakesOf(one));
+  return past.hasLeftWell || [own, countsOf(totals, allRoles)].every((one) => one.vanished * vanished <= bakesOf(one));
 }

@@ -2,12 +2,17 @@
  * A bolt "watches" each machine that it has given a catalog of an unfinished version, or has heard with one. This file
  * says what a watch is. Only transitions.ts and marks.ts change one.
  *
- *   baking --heard well after the bake--> proving --heard well once more--> healthy
- *   proving, healthy --a run fails, or has to start a service--> baking
- *   baking, proving, healthy --it goes offline--> away --no budget takes that--> silent
- *   away, silent --its role may lose it (losses.ts)--> lost
- *   away, silent, lost --it is heard--> baking
- *   any --a failure lasts or repeats--> failed --a resume has it try again, or another version comes--> baking
+ *   phase    the machine                            its wave                next
+ *   baking   has the catalog, and its time runs     waits                   proving, if heard well after that time
+ *   proving  owes one more good check-in            waits                   healthy; baking if a run fails or restarts
+ *   healthy  has come through                       may pass                baking if a run fails or restarts a service
+ *   away     is offline, within a budget            counts it as suspect    silent, lost; baking when it is heard
+ *   silent   is offline, beyond any budget          counts it as trouble    lost; baking when it is heard
+ *   lost     is ephemeral, and excused (losses.ts)  does not count it       baking when it is heard
+ *   failed   has a failure that lasts or repeats    counts it as trouble    baking at a resume, or with another version
+ *
+ * The first three become `away` when the machine goes offline, and any phase can become `failed`. A suspect pauses the
+ * rollout once there are too many; trouble halts it once the plan's tolerance is used up.
  */
 import type { Condition } from "../../../fleet-model/rollout.ts";
 import type { EnvoyId, RowId } from "../../../kernel/id.ts";
