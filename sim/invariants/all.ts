@@ -1,6 +1,7 @@
 /** Lists the invariants that every run must keep (I1 to I24). Those of a pair of servers are in copies.ts. */
 import { Admissions } from "./admissions.ts";
 import { Ages } from "./ages.ts";
+import { Answers } from "./answers.ts";
 import { bounds } from "./bounds.ts";
 import { Counts } from "./counts.ts";
 import type { Facts } from "./facts.ts";
@@ -44,6 +45,7 @@ export function invariantsOf(stage: Stage, facts: Facts): Oracle[] {
     new Fleets(stage),
     new IdleBolts(stage),
     bounds(stage),
+    new Answers(stage),
     finalState(stage),
     new Ages(stage),
     new Rosters(stage, facts),

@@ -11,7 +11,7 @@ export const oracleTable: Readonly<Record<string, readonly [name: string, expect
   I9: ["bounded-queues", "queues, open requests and stored state stay within their limits"],
   I10: ["no-secret-shown", "no secret appears in a log, an answer or a status"],
   I11: ["honest-freshness", "no bolt is shown as heard more recently than it was"],
-  I12: ["rosters-converge", "members that reach each other end with equal rosters, and every request is answered"],
+  I12: ["rosters-converge", "members that reach each other end with equal rosters"],
   I13: ["fleets-converge", "the copies of a bolt's list of machines become equal to that list"],
   I14: ["faithful-copy", "a standby's copy equals the primary's database at the same position, and catches up"],
   I15: ["synced-writes-kept", "with sync: one, primary and standby both keep every confirmed write"],
@@ -23,7 +23,10 @@ export const oracleTable: Readonly<Record<string, readonly [name: string, expect
   I21: ["fleet-recovered", "a restored bolt gets its machines back from its peers before it serves their hostnames"],
   I22: ["overload-ends", "an overloaded bolt recovers, and serves every machine again"],
   I23: ["leaver-falls-silent", "a bolt that has left stops dialing the members that know it"],
-  I24: ["work-ends", "all work comes to an end, and an idle bolt repeats only its periodic tasks"],
+  I24: [
+    "work-ends",
+    "every request is answered, all work comes to an end, and an idle bolt repeats only its periodic tasks",
+  ],
   P1: [
     "refusals-change-nothing",
     "a refused order or a dry run changes nothing, and a dry run predicts the real order",

@@ -1,6 +1,6 @@
 /**
- * Checks that a spanner settles in the end (I12): every request is answered, no bolt is still joining, all members have
- * equal rosters, and none sees another as stale.
+ * Checks that a spanner settles in the end (I12): no bolt is still joining, all members have equal rosters, and
+ * none sees another as stale.
  */
 import type { SimProcess } from "../world/process.ts";
 import { canLink } from "../world/sides.ts";
@@ -17,8 +17,7 @@ export class Settled implements Oracle {
     this.#facts = facts;
   }
 
-  atEnd({ sides, pending }: End): void {
-    for (const what of pending) this.#stage.fail("I12", null, `${what} was never answered`);
+  atEnd({ sides }: End): void {
     for (const { servers } of sides) {
       const members = membersAmong(servers);
       for (const server of servers) this.#checkPhase(server, members);
