@@ -5,6 +5,7 @@
 import { required, type Bug } from "../../src/core/kernel/assert.ts";
 import { sha256Hex } from "../../src/core/kernel/digest.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
+import { mix32 } from "../../src/core/kernel/random.ts";
 import { encodeUtf8 } from "../../src/core/kernel/utf8.ts";
 import type { Observer } from "../../src/core/driver/driver.ts";
 import { packet, type DatagramMessage, type Packet, type Received } from "../../src/core/driver/codec.ts";
@@ -79,6 +80,8 @@ export interface Installer {
 export class SimWorld {
   readonly loop: Loop;
   readonly random: SimRandom;
+  /** Chooses the questions of the audit and the exercise. It follows from the seed alone, so no event changes them. */
+  readonly turn: number;
   readonly conditions: LinkConditions;
   readonly lines: Lines;
   readonly calm: Calm;
@@ -136,6 +139,7 @@ export class SimWorld {
     this.#options = options;
     this.loop = new Loop((kind, bolt, peer, payload) => this.#handle(kind, bolt, peer, payload), options.keepRecords);
     this.random = new SimRandom(options.seed);
+    this.turn = mix32(options.seed, 0, 0);
     this.conditions = new LinkConditions(options.latencyUs.min, options.latencyUs.max);
     this.lines = new Lines(this.loop, this.conditions);
     this.calm = new Calm(this.loop, this.processes);

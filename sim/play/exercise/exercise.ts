@@ -36,7 +36,7 @@ export class Exercise {
     this.run = stage.run;
     this.spanner = new Spanner(stage.run.model.scene);
     this.#stage = stage;
-    this.#turn = stage.run.world.loop.trace.count();
+    this.#turn = stage.run.world.turn;
   }
 
   /** One of these, and another one next time. The first choice differs between runs. */

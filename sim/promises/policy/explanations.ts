@@ -31,9 +31,8 @@ export class Explanations implements Judge {
   }
 
   audit(audit: Audit): void {
-    const { envoys, loop } = this.#scene.world;
+    const { envoys, turn } = this.#scene.world;
     const publications = this.#publications;
-    const turn = loop.trace.count();
     const server = audit.members[turn % audit.members.length];
     const served = server?.status()?.policy ?? null;
     const content = publications.contentOf(served?.tree ?? null);

@@ -61,7 +61,7 @@ export function readJudges(scene: Scene): Judge[] {
     const { members, running, quietUs } = end;
     const isAtRest = running.length > 0 && quietUs > 2 * scene.scenario.bolts.checkin;
     const evidence = { scene, calm: world.calm, restUs: isAtRest ? world.loop.nowUs : Infinity };
-    const turn = world.loop.trace.count();
+    const { turn } = world;
     const server = members[turn % members.length];
     if (server !== undefined) {
       askLastQuestions(scene, server, Math.floor(turn / members.length), (request) => {

@@ -23,8 +23,7 @@ export type Subject =
 export function searchJudge(scene: Scene): Judge {
   return {
     audit(audit) {
-      const { envoys, processes, loop } = scene.world;
-      const turn = loop.trace.count();
+      const { envoys, processes, turn } = scene.world;
       const server = audit.members[turn % audit.members.length];
       if (server === undefined || processes.length > serversMax) return;
       const whole = readAll(audit, server, {});
