@@ -1,7 +1,6 @@
 /** Plays runs of a build with switches in a thread, and replaces the thread when a bug has ended or spoiled it. */
 import { isDeepStrictEqual } from "node:util";
 import { Worker } from "node:worker_threads";
-import type { Topic } from "../fuzz/topics.ts";
 import type { Mutant } from "../mutants/catalog.ts";
 import { failureOf } from "../mutants/failure.ts";
 import type { Play, Run } from "../mutants/search.ts";
@@ -34,13 +33,13 @@ export class MutantPlayer {
   }
 
   /** Plays one seed with any choice of bugs, and no choice twice. */
-  forSeed(topic: Topic, seed: number): Play {
+  forSeed(subject: SwitchedOrder["subject"], seed: number): Play {
     const runs = new Map<string, CountedRun>();
     let limits = usualLimits;
     let spoilsThreads = false;
     const once = async (bugs: readonly Mutant[], allowed: Work): Promise<CountedRun> => {
       if (spoilsThreads) await this.close();
-      return this.#play(bugs, { topic, seed, bugs: bugs.map(({ name }) => name), limits: allowed });
+      return this.#play(bugs, { subject, seed, bugs: bugs.map(({ name }) => name), limits: allowed });
     };
     const withoutBugs = async (): Promise<CountedRun> => {
       let run = await once([], noLimits);
@@ -87,7 +86,7 @@ export class MutantPlayer {
     } catch (error) {
       await this.close();
       const failure = error instanceof LostOrder ? { oracle: "hang", text: error.message } : failureOf(error);
-      result = { failure, work: workOf(() => 0) };
+      result = { failure, fingerprint: "", work: workOf(() => 0) };
     }
     const struck = [...new Set([...this.#early, ...this.#marked("struck")])];
     return { ...result, reached: this.#marked("reached"), struck };

@@ -27,6 +27,11 @@ export interface MutantReport {
   readonly seeds_changed: number | null;
   /** Mutants with which it failed seeds that neither fails alone. It did not play the seeds that they got. */
   readonly took_turns_with: readonly string[];
+  /** Whether it was found, or a run with it alone was seen to have another fingerprint. */
+  readonly changes_run: boolean;
+  /** Only if it survived the seeds: in how many written scenarios it made a difference, and the one that it failed. */
+  readonly scenarios_changed?: number;
+  readonly scenario?: string;
   /** Only with `--explore`: the number of orders at which the search ended. */
   readonly depth?: number;
 }
@@ -38,24 +43,53 @@ export function mutantReport(
 ): MutantReport {
   const { name, area, bug, about } = mutant;
   const { found } = score;
-  const isKilled = found !== null && found.oracle !== null && found.oracle !== "hang" && found.oracle !== "exception";
+  const result = resultOf(score);
   const site = sites.get(mutant);
   return {
     name,
     area,
     bug,
     about,
-    result: isKilled ? "killed" : found === null ? "survived" : "broken",
+    result,
     seeds_played: score.played,
-    seeds_to_kill: isKilled ? score.played : null,
+    seeds_to_kill: result === "killed" ? score.played : null,
     seed: found === null || found.oracle === null ? null : found.seed,
     oracle: found?.oracle ?? null,
     text: found?.text ?? null,
     failing_anyway: score.failingAnyway,
     seeds_reached: functions.has(mutant) ? score.reached : null,
-    seeds_changed: site === undefined || site.rule === "left out" ? null : score.struck,
+    seeds_changed: site === undefined || site.rule === "left out" ? null : score.struck.length,
     took_turns_with: [...score.rivals].map((rival) => rival.name),
+    changes_run: score.changesRun,
   };
+}
+
+/** Adds the search among written scenarios to the report of a survivor. */
+export function withWritten(report: MutantReport, score: Score, files: readonly { file: string }[]): MutantReport {
+  const { found, struck, changesRun } = score;
+  const scenario = found === null ? undefined : files[found.seed]?.file;
+  return {
+    ...report,
+    result: resultOf(score),
+    oracle: found?.oracle ?? null,
+    text: found?.text ?? null,
+    changes_run: report.changes_run || changesRun,
+    scenarios_changed: struck.length,
+    ...(scenario !== undefined && { scenario }),
+  };
+}
+
+function resultOf({ found }: Score): MutantReport["result"] {
+  if (found === null) return "survived";
+  return found.oracle === null || found.oracle === "hang" || found.oracle === "exception" ? "broken" : "killed";
+}
+
+/** A bug that changes no run cannot be found, and one that throws or hangs says nothing about the oracles. */
+export function summaryText(reports: readonly MutantReport[]): string {
+  const killed = reports.filter(({ result }) => result === "killed").length;
+  const findable = killed + reports.filter(({ result, changes_run }) => result === "survived" && changes_run).length;
+  const rest = killed === reports.length ? "" : `; ${killed} of the ${findable} that change a run and are not broken`;
+  return `${killed} of ${reports.length} killed${rest}`;
 }
 
 export function labelsOf({ area, name, about }: Pick<Mutant, "area" | "name" | "about">): string {
@@ -70,17 +104,20 @@ export function reportLines(report: MutantReport): string[] {
   return [`${labelsOf(report)} ${resultText(report)}`, ...details.map((line) => `      ${line}`)];
 }
 
-function resultText({ result, seeds_played: played, depth, oracle, text }: MutantReport): string {
+function resultText({ result, seeds_played: played, depth, oracle, text, scenario }: MutantReport): string {
   const seeds = depth === undefined ? countText(played, "seed") : countText(depth, "order");
   if (result === "survived") return `SURVIVED ${seeds}`;
   return result === "broken"
     ? `BROKEN: ${oracle === "hang" ? "It hangs. " : ""}${text}`
-    : `killed after ${seeds} by ${oracleText(oracle ?? "")}: ${text}`;
+    : `killed ${scenario === undefined ? `after ${seeds}` : `in ${scenario}`} by ${oracleText(oracle ?? "")}: ${text}`;
 }
 
 function survivorLines(report: MutantReport): string[] {
   const rivals = report.took_turns_with.map((name) => `took turns with ${name}, because they fail only together`);
-  return report.depth === undefined ? [report.bug, reachText(report), ...rivals] : [report.bug];
+  if (report.depth !== undefined) return [report.bug];
+  const { scenarios_changed: changed, changes_run: changesRun } = report;
+  const written = changed === undefined ? [] : [`made a difference in ${countText(changed, "written scenario")}`];
+  return [report.bug, reachText(report), ...written, changesRun ? "changes a run" : "changed no run", ...rivals];
 }
 
 function reachText({ seeds_reached: reached, seeds_changed: changed }: MutantReport): string {

@@ -1,19 +1,21 @@
 /**
- * Plays random scenarios on mutants, alone or many in one build, until each is found or the seeds are used up. Or
- * explores the small histories of a mutant's roster.
+ * Plays random scenarios on mutants, alone or many in one build, until each is found or the seeds are used up, and then
+ * the written scenarios on those that survive. Or explores the small histories of a mutant's roster.
  */
 import { Worker } from "node:worker_threads";
 import { countText } from "../../src/adapters/wording/amount-text.ts";
+import { required } from "../../src/core/kernel/assert.ts";
 import { Explorer, type PartResult } from "../fuzz/explore/explorer.ts";
 import { orderNames } from "../fuzz/explore/orders.ts";
+import type { ScenarioFile } from "../host/files.ts";
 import { buildMutant, buildWatched } from "../mutants/build.ts";
 import { topicFor, type Mutant } from "../mutants/catalog.ts";
 import { causesOf } from "../mutants/failure.ts";
-import { Search } from "../mutants/search.ts";
+import { Search, type Play } from "../mutants/search.ts";
 import { canShareRun, withSwitches, type Switched } from "../mutants/switches.ts";
 import { spanText } from "../report/verdict-text.ts";
 import { MutantPlayer } from "./mutant-player.ts";
-import { mutantReport, type MutantReport } from "./mutant-report.ts";
+import { mutantReport, withWritten, type MutantReport } from "./mutant-report.ts";
 import type { Interval } from "./option-values.ts";
 import { progressEveryMs } from "./progress.ts";
 import { askThread, hangMs, playingThread } from "./threads.ts";
@@ -65,24 +67,78 @@ export async function tryTogether(
   mutants: readonly Mutant[],
   seeds: Interval,
 ): Promise<ReadonlyMap<Mutant, MutantReport>> {
+  const build = await commonBuild(root, mutants);
+  if (build === null) return new Map();
+  const { search, player, switched } = build;
+  const planted = search.unfound();
+  await withProgress(build, "seed", playSeeds(search, player, switched, seeds));
+  return new Map(planted.map((mutant) => [mutant, mutantReport(mutant, search.scoreOf(mutant), switched)]));
+}
+
+/**
+ * Plays each scenario with its own seed on all survivors at once. A bug that changes no decision in a run leaves it as it
+ * is, so only those that do are ever played again. A survivor without a switch is left out.
+ */
+export async function tryWritten(
+  root: string,
+  survivors: ReadonlyMap<Mutant, MutantReport>,
+  files: readonly ScenarioFile[],
+): Promise<ReadonlyMap<Mutant, MutantReport>> {
+  const build = await commonBuild(root, [...survivors.keys()]);
+  if (build === null) return new Map();
+  const { search, player, switched } = build;
+  const planted = search.unfound();
+  const playOf = (at: number): Play => {
+    const file = required(files[at], "a search names an unknown scenario");
+    return player.forSeed(file, file.scenario.seed);
+  };
+  const playAll = async (): Promise<void> => {
+    for (const at of files.keys()) {
+      const play = playOf(at);
+      for (const group of groupsOf(search.unfound(), switched, true)) await search.trySeed(at, group, play);
+    }
+    const unchanging = search.unfound().filter((bug) => survivors.get(bug)?.changes_run === false);
+    await search.tryAlone(unchanging, playOf);
+  };
+  await withProgress(
+    build,
+    "written scenario",
+    playAll().finally(() => player.close()),
+  );
+  const reports = [...survivors].filter(([mutant]) => planted.includes(mutant));
+  return new Map(reports.map(([mutant, report]) => [mutant, withWritten(report, search.scoreOf(mutant), files)]));
+}
+
+interface CommonBuild {
+  readonly switched: Switched;
+  readonly search: Search;
+  readonly player: MutantPlayer;
+}
+
+/** Null if it does not compile. */
+async function commonBuild(root: string, mutants: readonly Mutant[]): Promise<CommonBuild | null> {
   const switched = withSwitches(root, mutants);
   const script = await buildWatched(root, entry, switched).catch(() => null);
-  if (script === null) return new Map();
-  const planted = [...switched.functions.keys()];
-  const search = new Search(planted);
+  if (script === null) return null;
   const player = new MutantPlayer(mutants, () => Promise.resolve(script));
-  const reportOf = (mutant: Mutant): MutantReport => mutantReport(mutant, search.scoreOf(mutant), switched);
+  return { switched, search: new Search([...switched.functions.keys()]), player };
+}
+
+/** The reports are printed only after the last run, which may take an hour. */
+async function withProgress(
+  { search, player, switched }: CommonBuild,
+  unit: string,
+  work: Promise<void>,
+): Promise<void> {
   const beganMs = performance.now();
-  // The reports are printed only after the last seed, which may take an hour.
   const progress = setInterval(() => {
-    const reports = planted.map(reportOf);
-    const played = countText(Math.max(...reports.map((report) => report.seeds_played)), "seed");
-    const found = reports.filter(({ result }) => result !== "survived").length;
-    const counts = `${played} in ${countText(player.runCount, "run")}, ${found} of ${mutants.length} killed or broken`;
+    const scores = [...switched.functions.keys()].map((mutant) => search.scoreOf(mutant));
+    const played = countText(Math.max(...scores.map((score) => score.played)), unit);
+    const found = scores.length - search.unfound().length;
+    const counts = `${played} in ${countText(player.runCount, "run")}, ${found} of ${scores.length} killed or broken`;
     process.stderr.write(`${spanText(performance.now() - beganMs)}: ${counts}\n`);
   }, progressEveryMs);
-  await playSeeds(search, player, switched, seeds).finally(() => clearInterval(progress));
-  return new Map(planted.map((mutant) => [mutant, reportOf(mutant)]));
+  await work.finally(() => clearInterval(progress));
 }
 
 async function playSeeds(
@@ -91,20 +147,23 @@ async function playSeeds(
   switched: Switched,
   [first, last]: Interval,
 ): Promise<void> {
+  const playFor = ({ about }: Mutant, seed: number): Play => player.forSeed(topicFor(about, seed), seed);
   try {
     for (let seed = first; seed <= last && search.unfound().length > 0; seed++)
       for (const group of groupsOf(search.unfound(), switched))
-        await search.trySeed(seed, group, player.forSeed(topicFor(group[0].about, seed), seed));
+        await search.trySeed(seed, group, playFor(group[0], seed));
+    for (const bug of search.unfound()) await search.tryAlone([bug], (seed) => playFor(bug, seed));
   } finally {
     await player.close();
   }
 }
 
-/** Groups whose bugs have one topic, and can all be on at once. */
-function groupsOf(mutants: readonly Mutant[], switched: Switched): [Mutant, ...Mutant[]][] {
+/** Groups whose bugs can all be on at once, and have one topic unless any will do. */
+function groupsOf(mutants: readonly Mutant[], switched: Switched, isAnyTopic = false): [Mutant, ...Mutant[]][] {
   const groups: [Mutant, ...Mutant[]][] = [];
   for (const mutant of mutants) {
-    const fits = (other: Mutant): boolean => mutant.about === other.about && canShareRun(switched, mutant, other);
+    const fits = (other: Mutant): boolean =>
+      (isAnyTopic || mutant.about === other.about) && canShareRun(switched, mutant, other);
     const fitting = groups.find((group) => group.every(fits));
     if (fitting === undefined) groups.push([mutant]);
     else fitting.push(mutant);

@@ -8,11 +8,15 @@ import { problemText } from "../../src/adapters/yaml/problem.ts";
 import { closestWord, quoted, sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import { isCheckout } from "../releases/bundle.ts";
 import { aboutWords, readCatalog, shippedCatalog, type Mutant } from "../mutants/catalog.ts";
-import { topFolder } from "../host/files.ts";
+import { openScenarios, shippedFolder, topFolder, type ScenarioFile } from "../host/files.ts";
+import type { Scenario } from "../scenario/grammar.ts";
+import { mixesReleases } from "../scenario/releases.ts";
 import { addDrawOptions, drawnSample, saveSample, type DrawOptions } from "./mutants-draw.ts";
-import { labelsOf, reportLines, type MutantReport } from "./mutant-report.ts";
-import { exploreMutant, tryMutant, tryTogether } from "./mutant-trial.ts";
+import { labelsOf, reportLines, summaryText, type MutantReport } from "./mutant-report.ts";
+import { exploreMutant, tryMutant, tryTogether, tryWritten } from "./mutant-trial.ts";
+import { isQuick } from "./nightly/shipped.ts";
 import { depth, format, interval, workers, type Interval, type OutputFormat } from "./option-values.ts";
+import { openFiles } from "./scenario-files.ts";
 
 interface MutantsOptions extends DrawOptions {
   readonly list: boolean;
@@ -21,6 +25,7 @@ interface MutantsOptions extends DrawOptions {
   readonly jobs: number;
   readonly together: boolean;
   readonly explore?: number;
+  readonly scenarios: string | false | undefined;
   readonly output: OutputFormat;
 }
 
@@ -40,17 +45,19 @@ export function addMutants(root: Command): void {
     .option("--catalog <file>", "bugs of your own; their code is run")
     .option("--jobs <n>", "try so many mutants at once; the output stays in order", workers, 1)
     .option("--together", "plant all in one build, and play each seed once for all; far quicker for many", false)
+    .option("--scenarios <folder>", "the written scenarios for those that survive the seeds; the shipped unless given")
+    .option("--no-scenarios", "play only the seeds")
     .addOption(
       new Option("--explore <depth>", "search with vigosim explore --orders all, and play no seeds")
         .argParser(depth)
-        .conflicts(["seeds", "about", "together"]),
+        .conflicts(["seeds", "about", "together", "scenarios"]),
     )
     .option("-o, --output <format>", "text, json or jsonl", format, "text")
     .addHelpText(
       "after",
       `
 Each bug is built into a simulator of its own, in memory, from the sources of this checkout. It plays the scenarios of
-vigosim fuzz. A seed kills the mutant when it fails with the bug and passes without it.
+vigosim fuzz, and then the written ones. A run kills the mutant when it fails with the bug and passes without it.
 
 Examples:
   vigosim mutants --jobs 4
@@ -85,21 +92,48 @@ async function mutants(names: readonly string[], options: MutantsOptions): Promi
   };
   if (options.list) for (const { sources: _, ...row } of chosen) print(row, [`${labelsOf(row)} ${row.bug}`]);
   else {
-    let killed = 0;
-    const known = options.together ? await tryTogether(root, chosen, options.seeds) : null;
-    const tried = async (mutant: Mutant): Promise<MutantReport> =>
-      options.explore === undefined
-        ? (known?.get(mutant) ?? tryMutant(root, mutant, options.seeds))
-        : exploreMutant(root, mutant, options.explore);
-    for (const trial of limited(chosen, options.jobs, tried)) {
-      const report = await trial;
+    const files = writtenScenarios(options);
+    if (files === null) return;
+    const reports: MutantReport[] = [];
+    for await (const report of reportsOf(root, chosen, files, options)) {
       print(report, reportLines(report));
-      if (report.result === "killed") killed++;
+      reports.push(report);
     }
-    if (options.output === "text") process.stdout.write(`${killed} of ${chosen.length} killed\n`);
-    if (killed < chosen.length) process.exitCode = 1;
+    if (options.output === "text") process.stdout.write(`${summaryText(reports)}\n`);
+    if (reports.some(({ result }) => result !== "killed")) process.exitCode = 1;
   }
   if (options.output === "json") process.stdout.write(jsonText({ mutants: rows }));
+}
+
+/** Null if a file is wrong, which has been said then. An earlier release has no bugs planted in it, and is left out. */
+function writtenScenarios({ scenarios, explore }: MutantsOptions): readonly ScenarioFile[] | null {
+  if (scenarios === false || explore !== undefined) return [];
+  const files = scenarios === undefined ? openScenarios([shippedFolder()]).files : openFiles([scenarios]);
+  const isWanted = (scenario: Scenario): boolean => scenarios !== undefined || isQuick(scenario);
+  return files?.filter(({ scenario }) => !mixesReleases(scenario) && isWanted(scenario)) ?? null;
+}
+
+/** In the order of `mutants`. The first survivor waits for all seeds, because survivors share the written scenarios. */
+async function* reportsOf(
+  root: string,
+  mutants: readonly Mutant[],
+  files: readonly ScenarioFile[],
+  { together, seeds, explore, jobs }: MutantsOptions,
+): AsyncGenerator<MutantReport> {
+  const known = together ? await tryTogether(root, mutants, seeds) : null;
+  const trials = limited(mutants, jobs, async (mutant): Promise<[Mutant, MutantReport]> => {
+    if (explore !== undefined) return [mutant, await exploreMutant(root, mutant, explore)];
+    return [mutant, known?.get(mutant) ?? (await tryMutant(root, mutant, seeds))];
+  });
+  let written: ReadonlyMap<Mutant, MutantReport> | undefined;
+  for (const trial of trials) {
+    const [mutant, report] = await trial;
+    if (report.result === "survived" && files.length > 0 && written === undefined) {
+      const survivors = (await Promise.all(trials)).filter(([, { result }]) => result === "survived");
+      written = await tryWritten(root, new Map(survivors), files);
+    }
+    yield written?.get(mutant) ?? report;
+  }
 }
 
 function refuseWith(text: string): void {
@@ -134,7 +168,11 @@ function choose(
 }
 
 /** The results for all items, of which at most `jobs` are worked on at once. */
-function limited<Item, Result>(items: Item[], jobs: number, work: (item: Item) => Promise<Result>): Promise<Result>[] {
+function limited<Item, Result>(
+  items: readonly Item[],
+  jobs: number,
+  work: (item: Item) => Promise<Result>,
+): Promise<Result>[] {
   const waiting: (() => void)[] = [];
   return items.map(async (item, at) => {
     if (at >= jobs) await new Promise<void>((begin) => waiting.push(begin));

@@ -1,5 +1,6 @@
 /** A thread of a build with switches (sim/mutants/switches.ts). It plays each seed with the bugs that it is told. */
 import type { Topic } from "../fuzz/topics.ts";
+import type { ScenarioFile } from "../host/files.ts";
 import { Loop } from "../loop/loop.ts";
 import { failureOf, type Failure } from "../mutants/failure.ts";
 import { watch } from "../mutants/watch.ts";
@@ -8,7 +9,8 @@ import { playOrder } from "./play-order.ts";
 import { serveOrders } from "./threads.ts";
 
 export interface SwitchedOrder {
-  readonly topic: Topic;
+  /** The topic of a random scenario, or a written one. */
+  readonly subject: Topic | ScenarioFile;
   readonly seed: number;
   readonly bugs: readonly string[];
   readonly limits: Work;
@@ -16,6 +18,7 @@ export interface SwitchedOrder {
 
 export interface SwitchedResult {
   readonly failure: Failure | null;
+  readonly fingerprint: string;
   readonly work: Work;
 }
 
@@ -24,16 +27,19 @@ countEvents();
 serveOrders((order: SwitchedOrder | null): SwitchedResult | null => {
   if (order === null) return null;
   watch.begin(order.bugs, order.limits);
-  const failure = firstFailure(order);
-  return { failure: watch.hang === null ? failure : { oracle: "hang", text: watch.hang }, work: watch.most };
+  const { failure, fingerprint } = outcomeOf(order);
+  const hang = watch.hang === null ? null : { oracle: "hang", text: watch.hang };
+  return { failure: hang ?? failure, fingerprint, work: watch.most };
 });
 
-function firstFailure({ topic, seed }: SwitchedOrder): Failure | null {
-  const order = { file: topic, seed, traceTo: null, timeline: "never" } as const;
+function outcomeOf({ subject, seed }: SwitchedOrder): Omit<SwitchedResult, "work"> {
+  const [files, file] = typeof subject === "string" ? [[], subject] : [[subject], 0];
+  const mode = { bytes: false, realCrypto: false, failFast: true };
   try {
-    return playOrder([], order, { bytes: false, realCrypto: false, failFast: true }).report.violations[0] ?? null;
+    const { report } = playOrder(files, { file, seed, traceTo: null, timeline: "never" }, mode);
+    return { failure: report.violations[0] ?? null, fingerprint: report.fingerprint };
   } catch (error) {
-    return failureOf(error);
+    return { failure: failureOf(error), fingerprint: "" };
   }
 }
 

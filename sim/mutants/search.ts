@@ -1,7 +1,8 @@
 /**
  * Finds out which of many bugs fail a seed, in few runs. The seed is played with all that are still unfound. If it
  * fails, the bugs that made a difference in that run are tried first, and of those the ones that passing runs have
- * seldom cleared. A bug is found only when it fails the seed alone, and the seed passes without any bug.
+ * seldom cleared. A bug is found only when it fails the seed alone, and the seed passes without any bug. A search among
+ * written scenarios takes their numbers for seeds.
  */
 import { required } from "../../src/core/kernel/assert.ts";
 import type { Mutant } from "./catalog.ts";
@@ -10,6 +11,7 @@ import type { Failure } from "./failure.ts";
 /** Its lists may also name bugs that were off. */
 export interface Run {
   readonly failure: Failure | null;
+  readonly fingerprint: string;
   readonly reached: readonly Mutant[];
   /** The bugs that made a difference, or would have, in the order in which they first did. */
   readonly struck: readonly Mutant[];
@@ -22,7 +24,10 @@ export type Play = (bugs: readonly Mutant[]) => Promise<Run>;
 export interface Score {
   played: number;
   reached: number;
-  struck: number;
+  /** The seeds in which it made a difference. */
+  readonly struck: number[];
+  /** Whether a run with it alone was seen to differ from the run without it. */
+  changesRun: boolean;
   found: (Failure & { readonly seed: number }) | null;
   readonly failingAnyway: number[];
   /** Bugs with which it keeps failing seeds that neither fails alone. They take turns. */
@@ -33,6 +38,8 @@ export interface Score {
 const clashSeeds = 20;
 /** One seed in so many is played again with only the bugs that have never struck, in case the others hide them. */
 const controlSeeds = 20;
+/** A survivor is played alone in at most so many of the seeds in which it struck. */
+const aloneSeeds = 4;
 
 export class Search {
   readonly #scores: ReadonlyMap<Mutant, Score>;
@@ -43,7 +50,8 @@ export class Search {
     const blank = (): Score => ({
       played: 0,
       reached: 0,
-      struck: 0,
+      struck: [],
+      changesRun: false,
       found: null,
       failingAnyway: [],
       rivals: new Set(),
@@ -63,7 +71,7 @@ export class Search {
   async trySeed(seed: number, group: readonly Mutant[], play: Play): Promise<void> {
     const runs = await this.#runsFor(seed, this.#inTurn(group), play);
     const idle = [...runs].flatMap(([bug, { failure, struck }]) =>
-      failure === null && !struck.includes(bug) && this.scoreOf(bug).struck === 0 ? bug : [],
+      failure === null && !struck.includes(bug) && this.scoreOf(bug).struck.length === 0 ? bug : [],
     );
     if (seed % controlSeeds === 0 && idle.length > 0 && idle.length < runs.size) {
       for (const [bug, run] of await this.#runsFor(seed, idle, play)) runs.set(bug, run);
@@ -72,11 +80,31 @@ export class Search {
       const score = this.scoreOf(bug);
       score.played++;
       if (reached.includes(bug) || struck.includes(bug)) score.reached++;
-      if (struck.includes(bug)) score.struck++;
-      if (failure === null) continue;
-      if ((await play([])).failure === null) score.found = { oracle: failure.oracle, text: failure.text, seed };
-      else score.failingAnyway.push(seed);
+      if (struck.includes(bug)) score.struck.push(seed);
+      if (failure !== null) await this.#onFailure(bug, seed, failure, play);
     }
+  }
+
+  /** Finds out which of these survivors change a run, by playing each alone in seeds from its first strike to its last. */
+  async tryAlone(survivors: readonly Mutant[], playOf: (seed: number) => Play): Promise<void> {
+    for (const bug of survivors) {
+      const score = this.scoreOf(bug);
+      const step = Math.ceil(score.struck.length / aloneSeeds);
+      for (const seed of score.struck.filter((_, at) => at % step === 0)) {
+        if (score.changesRun || score.failingAnyway.includes(seed)) continue;
+        const play = playOf(seed);
+        const { failure, fingerprint } = await play([bug]);
+        if (failure === null) score.changesRun = fingerprint !== (await play([])).fingerprint;
+        else await this.#onFailure(bug, seed, failure, play);
+      }
+    }
+  }
+
+  async #onFailure(bug: Mutant, seed: number, { oracle, text }: Failure, play: Play): Promise<void> {
+    const score = this.scoreOf(bug);
+    if ((await play([])).failure !== null) return void score.failingAnyway.push(seed);
+    score.found = { oracle, text, seed };
+    score.changesRun = true;
   }
 
   /** Of two rivals, the one that has played fewer seeds gets this one. */
@@ -95,7 +123,7 @@ export class Search {
     const suspects = run.struck
       .filter((bug) => bugs.includes(bug))
       .reverse()
-      .sort((a, b) => this.scoreOf(a).struck - this.scoreOf(b).struck);
+      .sort((a, b) => this.scoreOf(a).struck.length - this.scoreOf(b).struck.length);
     const ranked = [...new Set([...suspects, ...bugs])];
     const culprit = await firstNeeded(ranked, [], play);
     const alone = await play([culprit]);

@@ -1,6 +1,6 @@
 /** `vigosim mutants` as a process. */
-import { statSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { mkdirSync, statSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { mutants, reportsIn } from "../support/run-mutants.ts";
 import { programs } from "../support/run-program.ts";
@@ -57,9 +57,9 @@ test.for([[], ["--together"]])("a mutant that survives, does not compile or exit
     exiting: { ...edit, with: "process.exit(0)" },
   };
   writeFileSync(catalog, JSON.stringify({ restart }));
-  const { status, stdout } = mutants("--catalog", catalog, "--seeds", "1..2", ...more);
+  const { status, stdout } = mutants("--catalog", catalog, "--seeds", "1..2", "--no-scenarios", ...more);
   expect(stdout).toMatch(
-    /SURVIVED 2 seeds\n.*A bug.\n.*reached in 2 seeds, without an objection\n.*BROKEN: Build failed.*\n.*BROKEN: .*nowhere is not defined\n.*ended with 0.\n0 of 4 killed/u,
+    /SURVIVED 2 seeds\n.*A bug.\n.*reached in 2 seeds, without an objection\n.*changed no run\n.*BROKEN: Build failed.*\n.*BROKEN: .*nowhere is not defined\n.*ended with 0.\n0 of 4 killed/u,
   );
   expect(status).toBe(1);
 });
@@ -90,14 +90,18 @@ test("mutants that hang, throw or leave something behind are found, and spoil no
     undecisive: edit("kernel/assert", check, "if (((!condition) && false)) throw new Bug(text);"),
   };
   writeFileSync(catalog, JSON.stringify({ faults }));
-  const { stdout } = mutants("--catalog", catalog, ..."--together --about policy --seeds 1..1 -o json".split(" "));
+  const { stdout } = mutants(
+    "--catalog",
+    catalog,
+    ..."--together --no-scenarios --about policy --seeds 1..1 -o json".split(" "),
+  );
   const found = (oracle: string, text: RegExp) => ({
     result: "broken",
     oracle,
     text: expect.stringMatching(text) as unknown,
   });
   expect(Object.fromEntries(reportsIn(stdout).map((report) => [report.name, report]))).toMatchObject({
-    loop: found("hang", /`while \(true\)` in src\/core\/rooms\/incarnation.ts/u),
+    loop: found("hang", /`while \(true\)` in src\/core\/rooms\/spanner\/incarnation.ts/u),
     memory: found("hang", /out of memory/u),
     leftover: found("exception", /Math.max/u),
     events: found("hang", /time stands still/u),
@@ -109,12 +113,50 @@ test("mutants that hang, throw or leave something behind are found, and spoil no
   });
 });
 
+test("written scenarios find a bug that the seeds miss, and the summary counts only bugs that change a run", () => {
+  const folder = tempFolder();
+  const scenario = join(folder, "scenarios", "pinned.yaml");
+  const steps = ["do: found", "do: pin, hostname: a.example.org, to: b1, id: pin"].map(
+    (step, at) => `{at: ${at + 1}s, on: b1, ${step}}`,
+  );
+  mkdirSync(dirname(scenario));
+  writeFileSync(
+    scenario,
+    `name: pinned\nbolts: {count: 1}\nsteps: [${steps.join()}]\nexpect: [{at: 5s, expect: {noted: pinned}}]\n`,
+  );
+  const edit = (path: string, replace: string, edited: string) => ({
+    bug: "A bug.",
+    about: "policy",
+    in: `src/core/rooms/spanner/${path}.ts`,
+    replace,
+    with: edited,
+  });
+  const bugs = {
+    unnoted: edit("membership/claim", 'what: "pinned"', 'what: "claimed"'),
+    harmless: edit("incarnation", "above + 1", "1 + above"),
+    unnoticed: edit(
+      "gossip/hot-push",
+      'links) ctx.tell(id, { type: "row", row });',
+      'links) for (const _ of "ab") ctx.tell(id, { type: "row", row });',
+    ),
+  };
+  writeFileSync(join(folder, "bugs.yaml"), JSON.stringify({ bugs }));
+  const { status, stdout } = mutants(
+    ...["--catalog", join(folder, "bugs.yaml"), "--together", "--seeds", "1..1", "--scenarios", dirname(scenario)],
+  );
+  expect(stdout).toMatch(
+    /unnoted .* killed in .*pinned.yaml by expect[^]*in 1 written scenario\n +changed no run\n[^]* changes a run\n/u,
+  );
+  expect(stdout).toContain("1 of 3 killed; 1 of the 2 that change a run");
+  expect(status).toBe(1);
+});
+
 test("a drawn sample is saved as a catalog, which is not overwritten", () => {
   const file = join(tempFolder(), "sample.yaml");
   const save = () =>
     mutants(..."--draw 9 --from gossip,roster --except roster --about convergence --save".split(" "), file);
   const { stdout } = save();
-  expect(stdout.match(/ convergence src\/core\/rooms\/gossip\//gu)).toHaveLength(9);
+  expect(stdout.match(/ convergence src\/core\/rooms\/spanner\/gossip\//gu)).toHaveLength(9);
   expect(mutants("--catalog", file, "--list").stdout).toBe(stdout);
   expect(save()).toMatchObject({ status: 2, stderr: expect.stringContaining("FILE_NOT_WRITTEN") as unknown });
 });

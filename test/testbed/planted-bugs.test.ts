@@ -11,6 +11,16 @@ test("the first seeds of a campaign find the plain bugs of the catalog", { timeo
     .filter(({ area, name }) => !rareAreas.includes(area) && !rare.test(name))
     .map(({ name }) => name)
     .filter((name) => !catchingScenarios.some(([bug]) => bug === name));
-  const { stdout } = mutants(...names, "--together", "--about", "basic", "--seeds", "1..300", "-o", "json");
+  const { stdout } = mutants(
+    ...names,
+    "--together",
+    "--no-scenarios",
+    "--about",
+    "basic",
+    "--seeds",
+    "1..300",
+    "-o",
+    "json",
+  );
   expect(reportsIn(stdout).flatMap(({ name, result }) => (result === "killed" ? name : []))).toEqual(names);
 });

@@ -34,7 +34,7 @@ export function* shippedInTurn(firstSeed: number, out: string): Generator<Seed, 
 }
 
 /** A run of a larger world would count as hung when the time is over. */
-function isQuick(scenario: Scenario): boolean {
+export function isQuick(scenario: Scenario): boolean {
   const isSmall = boltNames(scenario).length <= 30 && agentCount(scenario) <= 1_000 && endOf(scenario) <= 7 * dayUs;
   return isSmall && whyUnavailable(earlierReleaseOf(scenario)) === null;
 }

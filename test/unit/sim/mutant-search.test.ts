@@ -23,7 +23,8 @@ async function searched(
       const on = bugs.map(({ name }) => Number(name)).sort((a, b) => a - b);
       runs.add(`${seed} ${on.join()}`);
       const struck = mutants.filter((_, bug) => strikes(bug, seed, on));
-      return Promise.resolve({ failure: fails(seed, on) ? { oracle: "I1", text: "" } : null, reached: struck, struck });
+      const failure = fails(seed, on) ? { oracle: "I1", text: "" } : null;
+      return Promise.resolve({ failure, fingerprint: "", reached: struck, struck });
     });
   const scores = mutants.map((mutant) => search.scoreOf(mutant));
   return {
