@@ -62,8 +62,8 @@ export class Answers implements Oracle {
       if (!this.#stage.judges("I24 a bolt with an open request can go on", !isHeldUp)) open.heldUpUs = nowUs;
       else if (nowUs - Math.max(atUs, open.heldUpUs) > answerWithinUs) {
         open.requests.delete(call);
-        const [caller, { type }] = Object.entries(request)[0] ?? ["", { type: "" }];
-        this.#stage.fail("I24", server, `has not answered the ${caller} request ${type} for ${answerWithinUs / 1e6} s`);
+        const { type } = "admin" in request ? request.admin : "peer" in request ? request.peer : request.agent;
+        this.#stage.fail("I24", server, `has not answered the request ${type} for ${answerWithinUs / 1e6} s`);
       }
     }
   }

@@ -142,7 +142,10 @@ test("written scenarios find a bug that the seeds miss, and the summary counts o
   };
   writeFileSync(join(folder, "bugs.yaml"), JSON.stringify({ bugs }));
   const { status, stdout } = mutants(
-    ...["--catalog", join(folder, "bugs.yaml"), "--together", "--seeds", "1..1", "--scenarios", dirname(scenario)],
+    `--catalog=${join(folder, "bugs.yaml")}`,
+    `--scenarios=${dirname(scenario)}`,
+    "--together",
+    "--seeds=1..1",
   );
   expect(stdout).toMatch(
     /unnoted .* killed in .*pinned.yaml by expect[^]*in 1 written scenario\n +changed no run\n[^]* changes a run\n/u,

@@ -53,7 +53,8 @@ test("no kind of message, commit or wake-up has changed by much", () => {
     writeFileSync(table, `# Written by ${renewal}\n${stringify(counts, { sortMapEntries: true })}`);
   const budgets = parse(readFileSync(table, "utf8")) as Record<string, number>;
   const changes = Object.keys({ ...budgets, ...counts }).flatMap((kind) => {
-    const [budget, found] = [budgets[kind] ?? 0, counts[kind] ?? 0];
+    const budget = budgets[kind] ?? 0;
+    const found = counts[kind] ?? 0;
     return Math.abs(found - budget) > toleranceOf(budget) ? `${kind}: ${budget} -> ${found}` : [];
   });
   expect(changes, `If you meant these changes, run ${renewal}`).toEqual([]);
