@@ -320,7 +320,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
         ...removals.stored,
         write: ({ record, answer }, [item]) => {
           const assignment = item?.type === "assignment" ? item.assignment : (this.#assignment(record.envoy) ?? null);
-          const entry: LedgerEntry = { record: pushes.withLatePush(room, record), assignment };
+          const entry: LedgerEntry = { record, assignment };
           this.#enter(entry, ctx, removerOf(answer, ctx.world));
           answerStored(room, answer, entry, ctx);
           enforce(room, ctx);
@@ -469,12 +469,11 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     // The counts that peers have of this bolt must follow an envoy that has left, or has come from another bolt.
     const hasCome = before?.state.type === "granted" && before.state.how === "offered" && state.type === "held";
     if (hasCome || (before?.state.type === "held" && state.type === "moved")) ctx.emit({ type: "moved" });
-    const hadPush = pushes.carriesPush(before);
     this.#room.writing.remove(envoy);
     this.#room.ledger.put(entry);
     this.#room.pair.informed.delete(envoy);
     if (state.type === "held") this.#room.served.add(state.receipt.message, ctx.world.config.checkinUs);
-    else this.#room.served.remove(entry.record, hadPush || pushes.hasPush(this.#room, envoy));
+    else this.#room.served.remove(entry.record);
     ctx.emit({ type: "seats" });
     this.#room.ownFleet.markDirty(entry.record.envoy);
     countEnvoys(this.#room, ctx.world);

@@ -10,7 +10,6 @@ import { savedHanded } from "./moves/handed.ts";
 import { Ledger, PendingRecords } from "./records/ledger.ts";
 import { OwnFleet } from "./records/own-fleet.ts";
 import { ServedEnvoys } from "./records/presence.ts";
-import * as pushes from "./push/push.ts";
 import * as moving from "./moves/rebalance.ts";
 import { noPushes, type EnvoysRoom, type EnvoysState } from "./state.ts";
 import { noReconciliation } from "./records/reconciliation.ts";
@@ -27,7 +26,7 @@ import type { ReportedFleetOf } from "../../../protocol/machines.ts";
 export function initialEnvoys(
   saved: Pick<SavedState, "envoys" | "settings" | "removalPages" | "health" | "presence">,
 ): EnvoysState {
-  const entries = pushes.withSavedPushes(saved);
+  const entries = saved.envoys;
   const removalPages = savedPages(saved);
   const handed = savedHanded(saved);
   return {
@@ -38,7 +37,7 @@ export function initialEnvoys(
     writing: [],
     offers: new Map(),
     arrivalChecks: new Set(),
-    served: ServedEnvoys.initial(saved, handed.machines),
+    served: ServedEnvoys.initial(saved),
     runs: savedRuns(saved),
     runPace: new Map(),
     factsPace: new Map(),

@@ -34,6 +34,7 @@ export function checkIn(
   ctx: EnvoysContext,
   hasAskedCopies: boolean,
 ): void {
+  if (request.push !== 0) room.served.acknowledgePush(envoy, request.push, ctx.world.now);
   if (request.isLeaving === true && isSignOff(room, envoy, request, ctx.world)) return signOff(room, call, envoy, ctx);
   const decision = decideCheckIn(room, envoy, request, ctx.world, hasAskedCopies);
   if (decision.type !== "serve" && request.isLeaving !== true) noteAsked(room, envoy, ctx.world);
@@ -110,9 +111,9 @@ export function serve(
 }
 
 function plainReply(room: EnvoysRoom, seen: CheckedInEnvoy, details: CheckInDetails, ctx: EnvoysContext): PlainReply {
-  const { now, wallMs, config } = ctx.world;
+  const { wallMs, config } = ctx.world;
   const wantsRun = askForRun(room, seen, details);
-  const push = seen.isPushed ? room.served.nextPush(seen.envoy, details.push, now, wallMs) : 0;
+  const push = seen.isPushed ? room.served.nextPush(seen.envoy, details.push, wallMs) : 0;
   const wantsFacts = takeFacts(room, seen, details, ctx.world);
   const fallback = fallbackFor(room, seen.envoy, details, ctx);
   const nextMs = Math.round(toMs(config.checkinUs));

@@ -162,7 +162,7 @@ function decideAnswer(
     return distrusted === null ? { type: "redirect", redirect } : wait(distrusted, 5_000);
   }
   if (write === null && entry?.assignment && hasCurrentAssignment(entry, world))
-    return { type: "reply", reply: placedReply(record, entry.assignment) };
+    return { type: "reply", reply: placedReply(room, record, entry.assignment) };
   return { type: "write", record, answer };
 }
 

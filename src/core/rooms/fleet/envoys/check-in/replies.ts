@@ -4,14 +4,16 @@
  */
 import { retryMsMax, type AgentReply } from "../../../../fleet-model/agent.ts";
 import type { Placement } from "../../../../fleet-model/placement.ts";
-import type { EnvoyRecord } from "../../../../fleet-model/record.ts";
+import { isUnderway, type EnvoyRecord } from "../../../../fleet-model/record.ts";
 import type { SignedAssignment } from "../../../../fleet-model/statement.ts";
 import type { Refusal } from "../../../../kernel/refusal.ts";
 import { toMs } from "../../../../kernel/time.ts";
 import { nameOf } from "../../../../roster/names.ts";
 import { hasDeparted } from "../../../../roster/view.ts";
 import type { World } from "../../../context.ts";
+import { hasPush } from "../push/push.ts";
 import * as refusals from "../refusals.ts";
+import type { EnvoysRoom } from "../state.ts";
 import { endpointOf } from "./endpoints.ts";
 import type { ReportedFleetOf } from "../../../../protocol/machines.ts";
 
@@ -35,11 +37,11 @@ export function spreadOf(envoys: number, intervalMs: number): number {
 }
 
 /**
- * Tells an agent to take the placement in `assignment`. If an operator's push was still waiting for the agent when its
- * envoy was handed over, `isPushed` passes the push on, and the agent applies its policy at once.
+ * Tells an agent to take the placement in `assignment`. If a push still waits for an envoy that is handed over,
+ * `isPushed` passes the push on, and the agent applies its policy at once.
  */
-export function placedReply({ state }: EnvoyRecord, assignment: SignedAssignment): AgentReply {
-  return { type: "placed", assignment, isPushed: state.type === "moved" && state.agent === "pushed" };
+export function placedReply(room: EnvoysRoom, { envoy, state }: EnvoyRecord, assignment: SignedAssignment): AgentReply {
+  return { type: "placed", assignment, isPushed: isUnderway(state) && hasPush(room, envoy) };
 }
 
 /**

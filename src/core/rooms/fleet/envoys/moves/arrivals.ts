@@ -78,7 +78,7 @@ export function onListed(room: EnvoysRoom, listing: Listing, ctx: EnvoysContext)
     if (last === undefined || record?.state.type !== "granted" || !isSamePlacement(placementOf(record), to)) continue;
     const { heard = longSilent, health, agent, facts, sinceMs } = last;
     room.handed.machines.set(envoy, { health, agent, facts, sinceMs, to, from: listing.from, at: now });
-    if (bringsPush(room, envoy, last)) room.served.keepPush(envoy);
+    if (bringsPush(room, envoy, last)) room.served.setPushed(envoy, true, now);
     room.handed.leaving.delete(envoy);
     room.absent.heard.set(envoy, heard);
     if (!heard.isOffline) room.handed.overdueAt ??= after(now, silenceOf(ctx.world));

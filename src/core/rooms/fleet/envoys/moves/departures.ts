@@ -16,7 +16,7 @@ import { after, micros, ofMs, type Micros } from "../../../../kernel/time.ts";
 import type { HandedOverEnvoy } from "../../../../protocol/moving.ts";
 import { runsEarlierRelease } from "../../../../roster/releases.ts";
 import type { CallOutcome } from "../../../context.ts";
-import { carriesPush } from "../push/push.ts";
+import { hasPush } from "../push/push.ts";
 import { countAbsent } from "../records/absent.ts";
 import { arrivedState } from "../records/placement-transitions.ts";
 import { writeRecords } from "../records/record-writer.ts";
@@ -214,7 +214,7 @@ function ask(
     const { health = noHealth, sinceMs = 0, agent, facts } = handed ?? {};
     bytes += handed === undefined ? envoyBytes.bare : envoyBytes.withState + JSON.stringify([agent, facts]).length;
     if (bytes > questionBytes) break;
-    const isPushed = carriesPush(room.ledger.get(envoy)?.record) || undefined;
+    const isPushed = hasPush(room, envoy) || undefined;
     const last = handed && { health, heard: room.absent.heard.get(envoy), agent, facts, sinceMs, isPushed };
     envoys.push({ envoy, to, ...(last && { last }) });
   }

@@ -10,16 +10,15 @@
  * A request for one bolt is carried out there. One for envoys by name or pattern goes to all members, because only the
  * bolt that serves an envoy knows that; the operator is answered when all have replied.
  */
-import { cover } from "../../../../kernel/coverage.ts";
 import { boltGone } from "../../../../fleet-model/agent.ts";
-import { isUnderway, placementOf, type EnvoyRecord } from "../../../../fleet-model/record.ts";
+import { type EnvoyRecord } from "../../../../fleet-model/record.ts";
 import { assertNever } from "../../../../kernel/assert.ts";
 import type { BoltId, EnvoyId } from "../../../../kernel/id.ts";
 import type { Refusal, RefusalCode } from "../../../../kernel/refusal.ts";
 import { ofMs, toMs, type Micros } from "../../../../kernel/time.ts";
 import { matches, parsePattern } from "../../../../pattern/glob.ts";
 import type { AdminRequest } from "../../../../protocol/admin.ts";
-import type { SavedState, StoreFailure } from "../../../../protocol/durable.ts";
+import type { StoreFailure } from "../../../../protocol/durable.ts";
 import {
   mergePushReports,
   emptyPushReport,
@@ -97,22 +96,9 @@ export function onPushStored(room: EnvoysRoom, number: number, envoys: readonly 
   const { now } = ctx.world;
   for (const envoy of envoys) {
     room.pushes.storing.delete(envoy);
-    notePush(room, envoy, now);
+    room.served.setPushed(envoy, true, now);
     if (job !== undefined) ctx.push(envoy, pushTimeout, { type: "pushed", job: number, envoy });
   }
-}
-
-/** A push waits with the served envoy, for an expected one, or with the record of one that is on its way from here. */
-function notePush({ ledger, served }: EnvoysRoom, envoy: EnvoyId, now: Micros): void {
-  const entry = ledger.get(envoy);
-  if (entry?.record.state.type === "granted") served.keepPush(envoy);
-  else if (entry !== undefined && isUnderway(entry.record.state))
-    ledger.put({ ...entry, record: withPush(entry.record) });
-  else served.setPushed(envoy, true, now);
-}
-
-function withPush(record: EnvoyRecord): EnvoyRecord {
-  return { ...record, state: { type: "moved", to: placementOf(record), agent: "pushed" } };
 }
 
 /** Pushes machines for a rollout. Nothing waits for the disk, since the rollouts room asks again after a restart. */
@@ -171,29 +157,6 @@ function storeNextPage(room: EnvoysRoom, number: number, job: PushJob, ctx: Envo
 /** Whether a push waits for this envoy, or is being stored. */
 export function hasPush({ served, pushes }: EnvoysRoom, envoy: EnvoyId): boolean {
   return served.isPushed(envoy) || pushes.storing.has(envoy);
-}
-
-/** Whether the envoy is handed over, and its agent is to get a push with its new placement. */
-export function carriesPush(record: EnvoyRecord | undefined): boolean {
-  return record?.state.type === "moved" && record.state.agent === "pushed";
-}
-
-/** Adds a push to the record of an envoy being handed over, when it was requested while that record was stored. */
-export function withLatePush(room: EnvoysRoom, record: EnvoyRecord): EnvoyRecord {
-  const { envoy, state } = record;
-  const isLate = state.type === "moved" && state.agent === "underway" && hasPush(room, envoy);
-  if (isLate) cover("a push met a hand-over");
-  return isLate ? withPush(record) : record;
-}
-
-/** The entries at a start. A push that met a hand-over is on disk beside the record, and is added to it again. */
-export function withSavedPushes({ envoys, presence }: Pick<SavedState, "envoys" | "presence">): SavedState["envoys"] {
-  const pushed = new Set(presence.flatMap((one) => (one.presence.isPushed ? [one.envoy] : [])));
-  return envoys.map((entry) => {
-    const { envoy, state } = entry.record;
-    if (state.type !== "moved" || state.agent !== "underway" || !pushed.has(envoy)) return entry;
-    return { ...entry, record: withPush(entry.record) };
-  });
 }
 
 function answerIfDone(room: EnvoysRoom, number: number, job: PushJob, ctx: EnvoysContext): void {

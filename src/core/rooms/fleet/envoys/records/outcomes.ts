@@ -28,7 +28,7 @@ export function answerStored(
     case "elsewhere":
       return ctx.respond(answer.call, elsewhereReply(room.reportedBy, placementOf(record), ctx.world));
     case "placed":
-      if (assignment !== null) ctx.respond(answer.call, placedReply(record, assignment));
+      if (assignment !== null) ctx.respond(answer.call, placedReply(room, record, assignment));
       return;
     case "enrolled":
     case "peer-enrolled":

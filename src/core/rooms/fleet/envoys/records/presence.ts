@@ -8,7 +8,7 @@
  */
 import type { PackedFacts } from "../../../../fleet-model/packed-facts.ts";
 import type { FleetRow } from "../../../../fleet-model/fleet-row.ts";
-import { isEnrolling, type EnvoyRecord } from "../../../../fleet-model/record.ts";
+import { isUnderway, type EnvoyRecord } from "../../../../fleet-model/record.ts";
 import type { Health, Presence, RunDownload } from "../../../../fleet-model/run.ts";
 import { isSameSoftware, softwareKey, type Software } from "../../../../fleet-model/agent.ts";
 import type { Receipt } from "../../../../fleet-model/statement.ts";
@@ -56,8 +56,8 @@ export interface ServedEnvoysState {
   /** Since when this bolt could hear, ms; earlier silence does not count. */
   readonly listensSince: number;
   readonly lost?: ReadonlyMap<EnvoyId, LostStream>;
-  /** Envoys that have yet to take their placement at this bolt, and for which a push waits. */
-  readonly keptPushes?: readonly EnvoyId[];
+  /** The pushes that wait for envoys on their way to or from this bolt, each with its `lastPush`. */
+  readonly keptPushes?: ReadonlyMap<EnvoyId, number>;
 }
 
 /**
@@ -86,7 +86,7 @@ export class ServedEnvoys {
   #batchAt: Micros | null;
   #listensSince: number;
   readonly #lost: Map<EnvoyId, LostStream>;
-  readonly #keptPushes: Set<EnvoyId>;
+  readonly #keptPushes: Map<EnvoyId, number>;
   readonly #offline = new Set<ServedEnvoyEntry>();
   /** The rows of the envoys that count in the fleet without being served. */
   readonly #absent = new Map<EnvoyId, FleetRow>();
@@ -105,7 +105,7 @@ export class ServedEnvoys {
   ) {
     this.#changed = changed;
     this.#lost = new Map(lost);
-    this.#keptPushes = new Set(keptPushes);
+    this.#keptPushes = new Map(keptPushes);
     for (const image of envoys) {
       const entry = new ServedEnvoyEntry(image, receiptOf(ledger.get(image.envoy)?.record));
       this.#served.set(image.envoy, entry);
@@ -121,22 +121,21 @@ export class ServedEnvoys {
   }
 
   /** The state at a start: what is on disk of the served envoys. */
-  static initial(
-    { envoys: entries, health, presence }: Pick<SavedState, "envoys" | "health" | "presence">,
-    handed: ReadonlyMap<EnvoyId, unknown>,
-  ): ServedEnvoysState {
+  static initial({
+    envoys: entries,
+    health,
+    presence,
+  }: Pick<SavedState, "envoys" | "health" | "presence">): ServedEnvoysState {
     const healths = new Map(health.map((one) => [one.envoy, one.health]));
     const presences = new Map(presence.map((one) => [one.envoy, one.presence]));
     const envoys = entries.flatMap(({ record: { envoy, state } }) =>
       state.type === "held" ? [loadedEnvoy(envoy, healths.get(envoy), presences.get(envoy))] : [],
     );
-    const isAwaited = ({ envoy, state }: EnvoyRecord): boolean =>
-      isEnrolling(state) || (state.type === "granted" && handed.has(envoy));
-    const keptPushes = entries.flatMap(({ record }) =>
-      (isPlacedAnew(record) || isAwaited(record)) && presences.get(record.envoy)?.isPushed === true
-        ? [record.envoy]
-        : [],
-    );
+    const keptPushes = new Map<EnvoyId, number>();
+    for (const { envoy, state } of entries.map(({ record }) => record)) {
+      const isBeside = (state.type === "granted" || isUnderway(state)) && presences.get(envoy)?.isPushed === true;
+      if (isBeside || (state.type === "moved" && state.agent === "pushed")) keptPushes.set(envoy, 0);
+    }
     return { envoys, dirty: [], batchAt: null, listensSince: 0, keptPushes };
   }
 
@@ -162,19 +161,19 @@ export class ServedEnvoys {
     const { envoy } = receipt;
     const before = this.#served.get(envoy);
     if (before !== undefined) return before.follow(receipt);
-    const isPushed = this.#keptPushes.delete(envoy);
-    const entry = new ServedEnvoyEntry({ ...loadedEnvoy(envoy), cadence: wholeMs(interval), isPushed }, receipt);
+    const push = { lastPush: this.#keptPushes.get(envoy) ?? 0, isPushed: this.#keptPushes.delete(envoy) };
+    const entry = new ServedEnvoyEntry({ ...loadedEnvoy(envoy), cadence: wholeMs(interval), ...push }, receipt);
     this.#served.set(envoy, entry);
     this.#counts.add(entry, 1);
     this.old.note(entry);
   }
 
-  /** Removes an envoy that is no longer served. A push waits on while the envoy is only placed anew here (CV-13). */
-  remove(record: EnvoyRecord, hasPush: boolean): void {
-    const { envoy } = record;
-    if (hasPush && isPlacedAnew(record)) this.#keptPushes.add(envoy);
-    else this.#keptPushes.delete(envoy);
+  /** Removes an envoy that is no longer served. A push waits on while the agent has yet to ask here (CV-13). */
+  remove(record: EnvoyRecord): void {
+    const { envoy, state } = record;
     const entry = this.#served.get(envoy);
+    if (!isPlacedAnew(record) && !isUnderway(state)) this.#keptPushes.delete(envoy);
+    else if (entry?.isPushed === true) this.#keptPushes.set(envoy, entry.lastPush);
     if (entry === undefined) return;
     this.#served.delete(envoy);
     this.old.remove(envoy);
@@ -187,7 +186,8 @@ export class ServedEnvoys {
 
   /** Called for a record that is deleted. */
   forget(record: EnvoyRecord): void {
-    this.remove(record, false);
+    this.remove(record);
+    this.#keptPushes.delete(record.envoy);
     this.setAbsent(record.envoy, undefined);
   }
 
@@ -360,27 +360,24 @@ export class ServedEnvoys {
   }
 
   /**
-   * For an envoy with a waiting push: the number to send in the reply, which the agent echoes in its next check-in.
-   * `received` is the number in this check-in. If it is the one sent last, the push has arrived and the result is 0.
-   * Otherwise the wall clock serves as a fresh number.
+   * For an envoy with a waiting push: the number to send in the reply, which the agent echoes until it is served again.
+   * The wall clock serves as one, unless that is the number `received` in this check-in.
    */
-  nextPush(envoy: EnvoyId, received: number, now: Micros, wallMs: number): number {
+  nextPush(envoy: EnvoyId, received: number, wallMs: number): number {
     const entry = required(this.#served.get(envoy), "a served envoy has no entry");
-    if (entry.lastPush === 0 || entry.lastPush !== received)
-      return (entry.lastPush = wallMs === received ? wallMs + 1 : wallMs);
-    this.setPushed(envoy, false, now);
-    return 0;
+    return (entry.lastPush = wallMs === received ? wallMs + 1 : wallMs);
   }
 
-  /** Called when a push is on disk for an envoy that has yet to take its placement here. */
-  keepPush(envoy: EnvoyId): void {
-    this.#keptPushes.add(envoy);
+  /** Ends a push if a check-in echoes the number that was sent last, also when the envoy has been handed over since. */
+  acknowledgePush(envoy: EnvoyId, received: number, now: Micros): void {
+    const sent = this.#served.get(envoy)?.lastPush ?? this.#keptPushes.get(envoy);
+    if (sent === received) this.setPushed(envoy, false, now);
   }
 
-  /** Called when a push is on disk and waits for the envoy, or has reached it. */
+  /** Called when a push is on disk and waits for the envoy, served or not, or has reached it. */
   setPushed(envoy: EnvoyId, isPushed: boolean, now: Micros): void {
     const entry = this.#served.get(envoy);
-    if (entry === undefined) return;
+    if (entry === undefined) return void (isPushed ? this.#keptPushes.set(envoy, 0) : this.#keptPushes.delete(envoy));
     entry.lastPush = 0;
     if (entry.isPushed === isPushed) return;
     entry.isPushed = isPushed;
@@ -460,7 +457,7 @@ export class ServedEnvoys {
       batchAt: this.#batchAt,
       listensSince: this.#listensSince,
       lost: new Map(this.#lost),
-      ...(this.#keptPushes.size === 0 ? {} : { keptPushes: [...this.#keptPushes] }),
+      ...(this.#keptPushes.size === 0 ? {} : { keptPushes: new Map(this.#keptPushes) }),
     };
   }
 

@@ -84,9 +84,33 @@ test.each(["push", "hand-over"])(
     const { writing, pushes } = north.machine.image().rooms.envoys;
     expect({ writing: writing.length, storing: pushes.storing.size }).toEqual({ writing: 1, storing: 1 });
     harness.settle();
-    expect(north.machine.ledger.get(envoyOf("web1"))?.record.state).toMatchObject({ type: "moved", agent: "pushed" });
+    expect(checkIn(north, "web1")).toMatchObject({ type: "placed", isPushed: true });
+    north.restart();
+    expect(checkIn(north, "web1")).toMatchObject({ type: "placed", isPushed: true });
   },
 );
+
+/** Two linked bolts, of which north serves web1. */
+function twoBolts(): { readonly harness: Harness; readonly north: HarnessBolt; readonly west: HarnessBolt } {
+  const harness = new Harness("north", "west");
+  const [north, west] = harness.boot(["north", "west"]) as [HarnessBolt, HarnessBolt];
+  harness.link();
+  checkIn(north, "web1");
+  return { harness, north, west };
+}
+const move: AdminRequest = { type: "reassign", envoy: hostOf("web1"), from: "north", to: "west", dryRun: false };
+
+test.each([
+  ["has", false],
+  ["has not", true],
+])("CV-13 an agent that %s heard of a push before its hand-over is pushed with it: %s", (_, isPushed) => {
+  const { harness, north } = twoBolts();
+  north.ask(all);
+  endTries(harness, north, "web1");
+  const sent = toldPush(north, "web1");
+  north.execute(move);
+  expect(checkIn(north, "web1", { push: isPushed ? 0 : sent })).toMatchObject({ type: "placed", isPushed });
+});
 
 test("CV-13 reached or not, an agent is told at its next check-in, until it has heard, also after a restart", () => {
   const { harness, bolt } = served("web1", "web2");
