@@ -66,6 +66,11 @@ export const membershipErrors = {
   ],
   RECOVERY_CHANGED: ["notYet", "The member list or the recovery key changed meanwhile.", "the same command again"],
   RECOVERY_KEY_INVALID: ["invalid", "The file holds no recovery key.", "name the file with the newest key"],
+  REMOVAL_INCOMPLETE: [
+    "partial",
+    "Some machines match the filter and were skipped, because they may be alive.",
+    "repeat the command later, or remove them by name",
+  ],
   REMOVED: [
     "denied",
     "The server's key has left the spanner or was removed, which is final.",

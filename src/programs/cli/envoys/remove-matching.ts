@@ -1,7 +1,7 @@
 /**
  * `envoys remove` with filters removes all matching envoys, page by page. For --since, an envoy counts as silent
  * only if its bolt reports when it was last seen. Envoys that a list shows, and that may well be alive,
- * are left out and named.
+ * are left out and named, and the command then ends as partial.
  */
 import type { Command } from "commander";
 import { countText, namesText, shortId } from "../../../adapters/wording/amount-text.ts";
@@ -95,6 +95,9 @@ export async function removeMatching(session: Session, options: RemovalOptions):
   if (lost !== null) throw lost;
   throwIfLeft(removals);
   if (missing.length > 0) throw unanswered(missing);
+  if (skipped.length === 0) return;
+  const message = `Skipped ${countText(skipped.length, "envoy")} that may be alive.`;
+  throw new Refused({ code: "REMOVAL_INCOMPLETE", message, next: "repeat the command later, or remove them by name" });
 }
 
 /** Collects all matching envoys before any is removed, because removals would shift the pages. */
@@ -141,7 +144,9 @@ async function removeAll(
   let toldMs = session.host.nowMs();
   while (removals.length < envoys.length) {
     if (session.isTable && session.host.nowMs() - toldMs >= progressEveryMs) {
-      session.note(`${dryRun ? "Checked" : "Done"} so far: ${removals.length} of ${envoys.length}.`);
+      const done = removals.filter(({ refusal }) => refusal === null).length;
+      const failed = done < removals.length ? `; ${removals.length - done} failed` : "";
+      session.note(`${dryRun ? "Checked" : "Done"} so far: ${done} of ${envoys.length}${failed}.`);
       toldMs = session.host.nowMs();
     }
     try {
@@ -214,10 +219,7 @@ function show(session: Session, removals: readonly Removal[], skipped: readonly 
   for (const [why, because] of Object.entries(skippedTexts)) {
     const names = skipped.flatMap((one) => (one.why === why ? one.hostname : []));
     const named = namesText(names.slice(0, namedMax), names.length);
-    if (names.length > 0)
-      session.note(
-        `Skipped ${countText(names.length, "envoy")} (${named}): ${because}. You can remove any envoy by name.`,
-      );
+    if (names.length > 0) session.note(`Skipped ${countText(names.length, "envoy")} (${named}): ${because}.`);
   }
 }
 

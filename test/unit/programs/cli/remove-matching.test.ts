@@ -33,7 +33,7 @@ const removedIn = (asked: Parameters<typeof pagesIn>[0]): readonly number[] => p
 test("those that were silent for so long are taken out, on all pages, and no others", async () => {
   const line = "envoys remove --reachability offline --since 7d";
   const { code, out, err, asked } = await runAt(`${line} --yes`, fleet([8, 6.9, null, 30, 7]));
-  expect(code).toBe(0);
+  expect(code).toBe(3);
   expect(removedIn(asked)).toEqual([0, 3, 4]);
   expect(asked[0]).toMatchObject({ verb: "envoys", input: { reachability: "offline", source: "fanout" } });
   expect(out).toMatch(/^web-3\.east\.example\.com +east-1 +30 d +-$/mu);
@@ -145,6 +145,18 @@ test("many go in pages, with progress; a server that is gone ends it with what w
   expect(out).toContain("web-199.");
 });
 
+test("the progress does not count a refused envoy as done", async () => {
+  let pages = 0;
+  const refusal = { code: "OWNER_UNAVAILABLE", message: "west-1 does not answer." };
+  const answers: Answers = (verb, input) => {
+    if (verb !== "envoys-remove") return fleet(Array(250).fill(9))(verb, input);
+    const refused = ++pages === 1 ? [] : (input as { envoys: string[] }).envoys.map((envoy) => ({ envoy, refusal }));
+    return { answer: "envoys-removed", refused, dryRun: false } as AnswerJson;
+  };
+  const { err } = await runAt("envoys remove --since 7d --yes", answers, { nowMs: () => nowMs + pages * 1_500 });
+  expect(err).toMatch(/^Done so far: 100 of 250; 100 failed\.\n/u);
+});
+
 test("QU-120 a moving envoy is removed once it is overdue, and those that are skipped are named", async () => {
   const moving = { from: east, fromName: "west-1", sinceMs: null };
   const overdue = { moving: { ...moving, isOverdue: true }, offlineSinceMs: nowMs - 9 * day } as const;
@@ -154,7 +166,8 @@ test("QU-120 a moving envoy is removed once it is overdue, and those that are sk
       ? json({ type: "envoys", envoys, next: null, complete: true, vector: "", bolts: [] })
       : fleet([])(verb, input);
   const { code, out, err, asked } = await runAt("envoys remove --since 7d --yes -o json", answers);
-  expect(code).toBe(0);
+  expect(code).toBe(3);
+  expect(err).toContain("REMOVAL_INCOMPLETE");
   expect(removedIn(asked)).toEqual([0]);
   expect(JSON.parse(out)).toMatchObject({ skipped: [{ why: "moving" }, { why: "last-seen-unknown" }] });
   expect(err).toMatch(/Skipped 1 envoy \(web-1.*\nSkipped 1 envoy \(web-2/u);
