@@ -213,6 +213,8 @@ export class Pushes implements Judge {
       [...before].some(([{ id }, { hostname }]) => id === key && mayChoose(choice, key, hostname));
     const stray = report.envoys.find(({ envoy, hostname }) => !mayChoose(choice, envoy, hostname) && !wasChosen(envoy));
     if (stray !== undefined) return fail(`lists ${stray.hostname}, which was not chosen`);
+    if (new Set(report.envoys.map(({ envoy }) => envoy)).size < report.envoys.length)
+      return fail("lists a machine twice");
     if (dryRun && report.counts.delivered > 0) return fail("is delivered, although it is a dry run");
     if (report.envoys.length >= pushLimits.listed) return;
     for (const result of ["delivered", "queued", "unreachable"] as const) {

@@ -30,7 +30,7 @@ import type { EnvoyPage, EnvoyDetail, EnvoyQuery } from "./envoys.ts";
 import type { JournalPeerReply, JournalPeerRequest } from "./journal.ts";
 import type { MoveRequest, MoveReport, TakeOut } from "./moves.ts";
 import type { DryRunPage, HeldVersion, OldAgentsPage } from "./policy.ts";
-import type { PushSelection, PushReport } from "./push.ts";
+import type { BoltPushReport, PushOrder } from "./push.ts";
 import type { FailurePart, FailureQuery, RunHours, RunQuery, RunsPage } from "./runs.ts";
 import type { PeerView } from "./status.ts";
 import type { IssuedEnrollmentToken, TokenEnvoys, TokenNote } from "./enrollment-tokens.ts";
@@ -185,7 +185,7 @@ type BareRequest =
   /** Forwards an enrollment to the owner of the hostname. */
   | ({ readonly type: "enroll" } & EnrollmentRequest)
   /** Pushes envoys of the called bolt, for an operator at the caller. */
-  | { readonly type: "push"; readonly choice: PushSelection; readonly dryRun: boolean }
+  | ({ readonly type: "push" } & PushOrder)
   /** Requests a page of the policy with this digest, from this byte on. */
   | { readonly type: "policy-page"; readonly tree: string; readonly from: number }
   | FilePartRequest
@@ -300,7 +300,7 @@ export type PeerReply =
   | { readonly type: "superseded"; readonly by: Placement; readonly receipt: SignedReceipt | null }
   /** `listed`: those that have not arrived, and that the caller need not list any more. */
   | { readonly type: "arrived"; readonly envoys: readonly EnvoyId[]; readonly listed: readonly EnvoyId[] }
-  | { readonly type: "pushed"; readonly report: PushReport }
+  | { readonly type: "pushed"; readonly report: BoltPushReport }
   | { readonly type: "dry-run"; readonly report: DryRunReport }
   | UpgradeAnswer
   | { readonly type: "moves"; readonly report: MoveReport }

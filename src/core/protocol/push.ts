@@ -14,7 +14,7 @@ export type PushSelection =
 
 /**
  * `delivered`: the agent has received the push. `queued`: it runs at its next check-in. `unreachable`: the agent is
- * offline and runs when it is back, or its bolt did not answer and does not know of the push.
+ * offline and runs when it is back, or its bolt did not answer and may not know of the push.
  */
 export type PushResult = "delivered" | "queued" | "unreachable";
 
@@ -33,6 +33,20 @@ export interface PushReport {
   readonly unknown: readonly string[];
 }
 
+/** A push as one bolt orders it of another. */
+export interface PushOrder {
+  readonly choice: PushSelection;
+  /** Only counts the chosen envoys. */
+  readonly dryRun: boolean;
+  /** The same in all requests for one order of an operator; absent from 0.6.0. */
+  readonly id?: string | undefined;
+  /** How often it has followed its envoys to another bolt. */
+  readonly hops?: number | undefined;
+}
+
+/** `unreached`: the bolts to which envoys were handed over, and which did not take the push for them. */
+export type BoltPushReport = PushReport & { readonly unreached?: readonly BoltId[] | undefined };
+
 export const pushLimits = {
   names: 100,
   nameBytes: 253,
@@ -40,6 +54,8 @@ export const pushLimits = {
   listed: 100,
   /** Pushes that a bolt performs at once. */
   jobs: 16,
+  /** Hand-overs in a row that a push follows. */
+  hops: 3,
 } as const;
 
 export const emptyPushReport: PushReport = {
@@ -48,14 +64,23 @@ export const emptyPushReport: PushReport = {
   unknown: [],
 };
 
-/** Merges the reports of two bolts. A name stays unknown only if neither bolt knows it. */
+const bestFirst: readonly PushResult[] = ["delivered", "queued", "unreachable"];
+
+/**
+ * Merges the reports of two bolts. An envoy that both list counts once, with the better result. A name stays unknown
+ * only if neither bolt knows it.
+ */
 export function mergePushReports(a: PushReport, b: PushReport): PushReport {
   const sum = (result: PushResult): number => a.counts[result] + b.counts[result];
-  return {
-    counts: { delivered: sum("delivered"), queued: sum("queued"), unreachable: sum("unreachable") },
-    envoys: [...a.envoys, ...b.envoys],
-    unknown: a.unknown.filter((name) => b.unknown.includes(name)),
-  };
+  const counts = { delivered: sum("delivered"), queued: sum("queued"), unreachable: sum("unreachable") };
+  const envoys = new Map(a.envoys.map((one) => [one.envoy, one]));
+  for (const one of b.envoys) {
+    const other = envoys.get(one.envoy);
+    const isBetter = other === undefined || bestFirst.indexOf(one.result) < bestFirst.indexOf(other.result);
+    if (other !== undefined) counts[(isBetter ? other : one).result]--;
+    if (isBetter) envoys.set(one.envoy, one);
+  }
+  return { counts, envoys: [...envoys.values()], unknown: a.unknown.filter((name) => b.unknown.includes(name)) };
 }
 
 export type PushRequest =

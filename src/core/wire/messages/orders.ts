@@ -5,10 +5,22 @@ import { upgradeLimits } from "../../fleet-model/upgrade.ts";
 import { Malformed } from "../../kernel/bytes.ts";
 import { policyLimits } from "../../policy/policy.ts";
 import { drainLimits, type MoveReport, type MoveRequest } from "../../protocol/moves.ts";
-import { pushLimits, type PushedEnvoy, type PushReport, type PushSelection } from "../../protocol/push.ts";
+import { pushLimits, type BoltPushReport, type PushedEnvoy, type PushSelection } from "../../protocol/push.ts";
 import type { UpgradeOrder, UpgradeReport } from "../../protocol/upgrades.ts";
 import { codec, group, inline, named, type Codec } from "../codec.ts";
-import { anyBytes, between, checked, flag, list, nullable, oneOf, optional, text, uint32 } from "../fields.ts";
+import {
+  absentIfEmpty,
+  anyBytes,
+  between,
+  checked,
+  flag,
+  list,
+  nullable,
+  oneOf,
+  optional,
+  text,
+  uint32,
+} from "../fields.ts";
 import { UpgradeState } from "../gen/parts_pb.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import { boltId, envoyId, hostname, signing, upgradeReason } from "./parts.ts";
@@ -78,6 +90,8 @@ const pushSelection: Codec<PushSelection, Pick<wire.Push, "pattern" | "names">> 
 export const push: Codec<Request<"push">, wire.Push> = codec(wire.PushSchema, {
   choice: inline(pushSelection),
   dryRun: flag,
+  id: optional(text(64)),
+  hops: optional(uint32),
 });
 
 const pushedEnvoy: Codec<PushedEnvoy, wire.PushedEnvoy> = codec(wire.PushedEnvoySchema, {
@@ -86,10 +100,11 @@ const pushedEnvoy: Codec<PushedEnvoy, wire.PushedEnvoy> = codec(wire.PushedEnvoy
   result: oneOf(wire.PushResult),
 });
 
-export const pushReport: Codec<PushReport, wire.Pushed> = codec(wire.PushedSchema, {
+export const pushReport: Codec<BoltPushReport, wire.Pushed> = codec(wire.PushedSchema, {
   counts: group({ delivered: uint32, queued: uint32, unreachable: uint32 }),
   envoys: list(pushedEnvoy, pushLimits.listed),
   unknown: pushNames,
+  unreached: absentIfEmpty(list(boltId, pushLimits.listed), []),
 });
 
 const anyDryRunPage: Codec<Request<"dry-run">, wire.DryRunPage> = codec(wire.DryRunPageSchema, {

@@ -43,6 +43,12 @@ type Envoy = Pushed["report"]["envoys"][number];
 const about =
   "Envoys check in and apply their policy now, whichever bolt serves them; the others do so at their next check-in.";
 
+const resultsHelp = `
+Results:
+  delivered    the agent has got the push
+  queued       it gets the push at its next check-in
+  unreachable  it is offline, and runs when it is back; or its bolt did not answer (exit code 3), so push again`;
+
 /** Adds the same command twice: as `envoys push` and as `force-push`. */
 export function addEnvoysPush(root: Command, envoys: Command, host: CliHost): void {
   addTo(envoys.command("push"), "vigocli envoys push", host);
@@ -53,7 +59,8 @@ function addTo(command: Command, words: string, host: CliHost): void {
   command
     .description(about)
     .argument("[envoy...]", `each by ${envoyNames}`)
-    .option("--pattern <pattern>", "all whose hostname matches, instead of single ones");
+    .option("--pattern <pattern>", "all whose hostname matches, instead of single ones")
+    .addHelpText("after", resultsHelp);
   withExample(command, `${words} web-1.east.example.com`, `${words} --pattern '*.east.example.com' --dry-run`);
   attachMutation<{ readonly pattern?: string }>(command, host, async (session, { pattern, dryRun }, names) => {
     if (names.length === 0 && pattern === undefined) {
@@ -90,7 +97,8 @@ export function addBoltPush(group: Command, host: CliHost): void {
   const command = group
     .command("push")
     .description("The envoys of one bolt check in and apply their policy now.")
-    .argument("<bolt>");
+    .argument("<bolt>")
+    .addHelpText("after", resultsHelp);
   withExample(command, "vigocli spanner bolt push west-1");
   attachMutation(command, host, async (session, { dryRun }, [bolt = ""]) => {
     waitForAll(session, dryRun);

@@ -13,7 +13,7 @@ import type { Refusal } from "../../../kernel/refusal.ts";
 import { after, ofMs, type Micros } from "../../../kernel/time.ts";
 import type { Drain, MoveReason, Rebalance, TakeOut, TakeOutRequest } from "../../../protocol/moves.ts";
 import type { EnrollmentRequest, OfferedEnvoy } from "../../../protocol/peer.ts";
-import type { PushSelection, PushResult, PushedEnvoy } from "../../../protocol/push.ts";
+import type { PushOrder, PushResult, PushedEnvoy } from "../../../protocol/push.ts";
 import type {
   AdmitEnvoy,
   AdmittedEnvoy,
@@ -271,6 +271,7 @@ export interface EnvoysContinuations {
     | RunContinuations["call"]
     | { readonly type: "taken-out"; readonly bolt: BoltId; readonly job: TakeOutJob }
     | { readonly type: "pushed"; readonly job: number; readonly envoy: EnvoyId }
+    | { readonly type: "push-passed"; readonly job: number; readonly bolt: BoltId; readonly envoys: readonly EnvoyId[] }
     | RemovalContinuations["call"];
   readonly load: RunContinuations["load"] | CopyContinuation;
   readonly gather: FanOutPurpose;
@@ -463,26 +464,20 @@ export interface PushCaller {
   readonly call: CallId;
 }
 
-/** `dryRun`: only counts the chosen envoys. */
-export interface PushOptions {
-  readonly choice: PushSelection;
-  readonly dryRun: boolean;
-}
-
 /** A request that this bolt is carrying out; see push.ts. */
 export interface PushJob {
   readonly caller: PushCaller;
-  readonly dryRun: boolean;
-  /** Null when envoys are chosen by name, or all are. */
-  readonly pattern: string | null;
+  readonly order: PushOrder;
   /** Candidates still to be checked, the last one next. */
   readonly left: EnvoyId[];
-  /** Number of pushes being stored, or sent to an agent. */
+  /** Number of pushes being stored, sent to an agent, or passed on. */
   underway: number;
   readonly counts: { -readonly [Result in PushResult]: number };
   readonly envoys: PushedEnvoy[];
   /** Names in the request for which this bolt serves no envoy. */
   readonly unknown: readonly string[];
+  /** The bolts that did not take what was passed on to them. */
+  readonly unreached: Set<BoltId>;
 }
 
 /** The push after a rollback: the policies that it replaced, the envoys left to look at, and when that goes on. */
@@ -504,12 +499,14 @@ export interface PushState {
   readonly jobs: Map<number, PushJob>;
   /** Envoys whose push is being stored. */
   readonly storing: Set<EnvoyId>;
+  /** For the ids of the latest orders, the envoys that this bolt has counted. */
+  readonly taken: Map<string, Set<EnvoyId>>;
   /** Null unless this bolt has just learned of its removal. */
   sendingAway: SendingAway | null;
 }
 
 export function noPushes(): PushState {
-  return { next: 1, jobs: new Map(), storing: new Set(), sendingAway: null };
+  return { next: 1, jobs: new Map(), storing: new Set(), taken: new Map(), sendingAway: null };
 }
 
 /** Pause before a drain or a rebalance tries an envoy again. */

@@ -7,12 +7,17 @@
  *
  * A job has no time limit: each page ends within the time that an agent has to acknowledge.
  *
+ * The agent of an envoy that is handed over may never ask here again, so its push is passed on to the target. That bolt
+ * may have the same order from the operator, and by the order's id pushes and counts the envoy once.
+ *
  * A request for one bolt is carried out there. One for envoys by name or pattern goes to all members, because only the
  * bolt that serves an envoy knows that; the operator is answered when all have replied.
  */
 import { boltGone } from "../../../../fleet-model/agent.ts";
-import { type EnvoyRecord } from "../../../../fleet-model/record.ts";
+import type { EnvoyRecord } from "../../../../fleet-model/record.ts";
 import { assertNever } from "../../../../kernel/assert.ts";
+import { append } from "../../../../kernel/collections.ts";
+import { cover } from "../../../../kernel/coverage.ts";
 import type { BoltId, EnvoyId } from "../../../../kernel/id.ts";
 import type { Refusal, RefusalCode } from "../../../../kernel/refusal.ts";
 import { ofMs, toMs, type Micros } from "../../../../kernel/time.ts";
@@ -23,6 +28,9 @@ import {
   mergePushReports,
   emptyPushReport,
   pushLimits,
+  type BoltPushReport,
+  type PushAnswer,
+  type PushOrder,
   type PushSelection,
   type PushReport,
   type PushResult,
@@ -31,7 +39,7 @@ import {
 import { limitOf } from "../../../../protocol/tiny-limits.ts";
 import { findBolt, nameOf } from "../../../../roster/names.ts";
 import { hasDeparted } from "../../../../roster/view.ts";
-import type { CallId } from "../../../context.ts";
+import type { CallId, CallOutcome } from "../../../context.ts";
 import type { MemberReply } from "../../../gather.ts";
 import { failedLaterWrite, failedWrite, whyNoWrites } from "../../../storage.ts";
 import { findEnvoy } from "../records/ledger.ts";
@@ -45,42 +53,49 @@ import {
   type EnvoysContext,
   type PushCaller,
   type PushJob,
-  type PushOptions,
   type OperatorCaller,
 } from "../state.ts";
 import type { FleetWorld } from "../../world.ts";
 
 type StoredPage = Extract<EnvoysContinuation, { type: "push-stored" }>;
+type PassedPage = Extract<EnvoysContinuation, { type: "push-passed" }>;
 
 /** Time for an agent to acknowledge. */
 export const pushTimeout: Micros = ofMs(5_000);
 /** Envoys checked in one step, and under way at once. */
 const pageMax = 500;
+/** Time for another bolt to store a push that is passed on, and to wait for its agents. */
+const passTimeout = ofMs(8_000);
+/** The orders whose envoys are remembered. One that is forgotten too early may push a moving envoy twice. */
+const ordersMax = 4;
 
 /** Starts a push of envoys that this bolt lists. */
-export function push(room: EnvoysRoom, caller: PushCaller, { choice, dryRun }: PushOptions, ctx: EnvoysContext): void {
+export function push(room: EnvoysRoom, caller: PushCaller, order: PushOrder, ctx: EnvoysContext): void {
   const noWrites = whyNoWrites(ctx.world);
   if (noWrites !== null) return refusePush(caller, noWrites, ctx);
   if (room.pushes.jobs.size >= pushLimits.jobs) return refusePush(caller, refusals.busy, ctx);
-  const { left, unknown } = chosenBy(room, choice);
+  const { left, unknown } = chosenBy(room, order);
   const job: PushJob = {
     caller,
-    dryRun,
-    pattern: choice.type === "pattern" ? choice.pattern : null,
+    order,
     left,
     underway: 0,
     counts: { delivered: 0, queued: 0, unreachable: 0 },
     envoys: [],
     unknown,
+    unreached: new Set(),
   };
+  const { taken } = room.pushes;
+  if (order.id !== undefined && !taken.has(order.id)) taken.set(order.id, new Set());
+  for (const id of [...taken.keys()].slice(0, -ordersMax)) taken.delete(id);
   const number = room.pushes.next++;
   room.pushes.jobs.set(number, job);
-  storeNextPage(room, number, job, ctx);
+  takeNextPage(room, number, job, ctx);
 }
 
 /** Goes on with all jobs that have a page to store. */
 export function continuePushes(room: EnvoysRoom, ctx: EnvoysContext): void {
-  for (const [number, job] of room.pushes.jobs) if (isReady(job)) storeNextPage(room, number, job, ctx);
+  for (const [number, job] of room.pushes.jobs) if (isReady(job)) takeNextPage(room, number, job, ctx);
 }
 
 /** Whether any job has a page to store. */
@@ -137,13 +152,58 @@ export function onPushTried(
   answerIfDone(room, number, job, ctx);
 }
 
-/** Stores the next page of a job. */
-function storeNextPage(room: EnvoysRoom, number: number, job: PushJob, ctx: EnvoysContext): void {
-  const page = job.left.splice(-limitOf(ctx.world.config, "envoy-page", pageMax)).reverse();
-  const envoys = page.filter((envoy) => isChosen(room, job, envoy) && !room.ephemeral.deleting.has(envoy));
-  job.underway += envoys.length;
-  if (job.dryRun) for (const envoy of envoys) count(room, job, envoy, false);
-  if (envoys.length === 0 || job.dryRun) return answerIfDone(room, number, job, ctx);
+/** Takes the next page of a job: stores the pushes of its own envoys, and passes on those of the others. */
+function takeNextPage(room: EnvoysRoom, number: number, job: PushJob, ctx: EnvoysContext): void {
+  const { id, dryRun, hops = 0 } = job.order;
+  const taken = id === undefined ? undefined : room.pushes.taken.get(id);
+  const own: EnvoyId[] = [];
+  const handed = new Map<BoltId, EnvoyId[]>();
+  for (const envoy of job.left.splice(-limitOf(ctx.world.config, "envoy-page", pageMax)).reverse()) {
+    const record = pushable(room, envoy);
+    if (record === undefined || taken?.has(envoy) === true || !isChosen(job.order.choice, record)) continue;
+    job.underway++;
+    if (record.state.type === "moved") append(handed, record.state.to.owner, envoy);
+    else own.push(envoy);
+  }
+  for (const envoy of own) taken?.add(envoy);
+  for (const [bolt, all] of handed) {
+    cover("a push met a hand-over");
+    for (let from = 0; from < all.length; from += pushLimits.names) {
+      const envoys = all.slice(from, from + pushLimits.names);
+      const request = { type: "push", choice: { type: "names", names: envoys }, dryRun, id, hops: hops + 1 } as const;
+      ctx.call({ bolt }, request, passTimeout, {
+        type: "push-passed",
+        forCall: job.caller.call,
+        job: number,
+        bolt,
+        envoys,
+      });
+    }
+  }
+  storePage(room, number, job, own, ctx);
+}
+
+/** Counts what the target has reported. A push that it has not taken is stored here, in case the agent still comes. */
+export function onPushPassed(room: EnvoysRoom, passed: PassedPage, outcome: CallOutcome, ctx: EnvoysContext): void {
+  const job = room.pushes.jobs.get(passed.job);
+  if (job === undefined) return;
+  const report: BoltPushReport =
+    outcome.ok && outcome.reply.type === "pushed"
+      ? outcome.reply.report
+      : { ...emptyPushReport, unknown: passed.envoys };
+  const left = passed.envoys.filter((envoy) => report.unknown.includes(envoy) && pushable(room, envoy) !== undefined);
+  job.underway -= passed.envoys.length - left.length;
+  for (const result of ["delivered", "queued", "unreachable"] as const) job.counts[result] += report.counts[result];
+  job.envoys.push(...report.envoys.slice(0, pushLimits.listed - job.envoys.length));
+  for (const bolt of report.unreached ?? []) job.unreached.add(bolt);
+  if (left.length > 0) job.unreached.add(passed.bolt);
+  storePage(room, passed.job, job, left, ctx);
+}
+
+function storePage(room: EnvoysRoom, number: number, job: PushJob, envoys: EnvoyId[], ctx: EnvoysContext): void {
+  const { dryRun } = job.order;
+  if (dryRun) for (const envoy of envoys) count(room, job, envoy, false);
+  if (envoys.length === 0 || dryRun) return answerIfDone(room, number, job, ctx);
   const { now, wallMs } = ctx.world;
   const writes = envoys.map((envoy) => {
     const absent = { seenMs: 0, cadenceMs: 0, isOffline: true, isPushed: false, ...room.absent.heard.get(envoy) };
@@ -162,25 +222,31 @@ export function hasPush({ served, pushes }: EnvoysRoom, envoy: EnvoyId): boolean
 function answerIfDone(room: EnvoysRoom, number: number, job: PushJob, ctx: EnvoysContext): void {
   if (job.left.length > 0 || job.underway > 0) return;
   room.pushes.jobs.delete(number);
-  const { caller, counts, envoys, unknown, dryRun } = job;
-  answerPush(caller, { counts, envoys, unknown }, dryRun, ctx);
+  const { caller, counts, envoys, unknown, order } = job;
+  const unreached = job.unreached.size === 0 ? {} : { unreached: [...job.unreached].slice(0, pushLimits.listed) };
+  answerPush(room, caller, { counts, envoys, unknown, ...unreached }, order.dryRun, ctx);
 }
 
 /** The candidates of a job in reverse order, for the last one is taken first. */
-function chosenBy(room: EnvoysRoom, choice: PushSelection): { readonly left: EnvoyId[]; readonly unknown: string[] } {
+function chosenBy(
+  room: EnvoysRoom,
+  { choice, hops = 0 }: PushOrder,
+): { readonly left: EnvoyId[]; readonly unknown: string[] } {
   if (choice.type !== "names")
     return { left: [...room.ledger.heldEnvoys(), ...[...room.served.absent().keys()].sort()].reverse(), unknown: [] };
   const left = new Set<EnvoyId>();
   const unknown: string[] = [];
   for (const name of choice.names) {
     const found = findEnvoy(room.ledger, name);
-    if (found.ok && isListed(room, found.value)) left.add(found.value.envoy);
+    if (found.ok && isCandidate(room, found.value, hops)) left.add(found.value.envoy);
     else unknown.push(name);
   }
   return { left: [...left].reverse(), unknown };
 }
 
-function isListed({ served }: EnvoysRoom, { envoy, state }: EnvoyRecord): boolean {
+/** A push that was passed on shows that the source has let the envoy go, so a promise is enough for it. */
+function isCandidate({ served }: EnvoysRoom, { envoy, state }: EnvoyRecord, hops: number): boolean {
+  if (hops > 0) return state.type !== "moved" || hops < pushLimits.hops;
   return state.type === "held" || served.absent().has(envoy);
 }
 
@@ -188,18 +254,29 @@ function isReady({ left, underway }: PushJob): boolean {
   return left.length > 0 && underway < pageMax;
 }
 
-function isChosen(room: EnvoysRoom, { pattern }: PushJob, envoy: EnvoyId): boolean {
-  const record = room.ledger.get(envoy)?.record;
-  if (record === undefined || !isListed(room, record)) return false;
-  if (pattern === null) return true;
-  const parsed = parsePattern(pattern);
-  return parsed.ok && matches(parsed.value, record.hostname);
+/** The record of an envoy, unless it is out of the fleet or about to be. */
+function pushable({ ledger, ephemeral }: EnvoysRoom, envoy: EnvoyId): EnvoyRecord | undefined {
+  const record = ledger.get(envoy)?.record;
+  return record?.state.type === "removed" || ephemeral.deleting.has(envoy) ? undefined : record;
 }
 
-/** Counts an envoy by result: without an acknowledgement it is queued, or unreachable when it is offline. */
+function isChosen(choice: PushSelection, { hostname }: EnvoyRecord): boolean {
+  if (choice.type !== "pattern") return true;
+  const parsed = parsePattern(choice.pattern);
+  return parsed.ok && matches(parsed.value, hostname);
+}
+
+/** Without an acknowledgement a push is queued, unless the envoy is offline. A move alone does not make it so. */
+function resultOf(room: EnvoysRoom, job: PushJob, envoy: EnvoyId, isDelivered: boolean): PushResult {
+  const state = room.ledger.get(envoy)?.record.state;
+  if (state?.type === "moved" && job.unreached.has(state.to.owner)) return "unreachable";
+  if (isDelivered) return "delivered";
+  const heard = room.handed.machines.has(envoy) ? room.absent.heard.get(envoy) : room.served.get(envoy);
+  return (heard?.isOffline ?? room.served.absent().has(envoy)) ? "unreachable" : "queued";
+}
+
 function count(room: EnvoysRoom, job: PushJob, envoy: EnvoyId, isDelivered: boolean): void {
-  const isOffline = room.served.get(envoy)?.isOffline ?? room.served.absent().get(envoy)?.reachability === "offline";
-  const result: PushResult = isDelivered ? "delivered" : isOffline ? "unreachable" : "queued";
+  const result = resultOf(room, job, envoy, isDelivered);
   job.underway--;
   const hostname = room.ledger.get(envoy)?.record.hostname;
   // An ephemeral machine that was forgotten meanwhile will never run for this push.
@@ -218,18 +295,18 @@ export function requestPush(
   const caller: OperatorCaller = { type: "admin", call };
   const wrong = whyInvalid(choice);
   if (wrong !== null) return refuse(caller, wrong, ctx);
-  const { roster, self, machines } = ctx.world;
+  const { roster, self, machines, wallMs } = ctx.world;
   const view = roster.view();
   const found = bolt === null ? null : findBolt(view, bolt);
   if (found?.ok === false) return refuse(caller, found.refusal, ctx);
-  const options: PushOptions = { choice, dryRun };
-  if (found?.value.id === self) return push(room, caller, options, ctx);
+  const order: PushOrder = { choice, dryRun, id: `${self?.slice(0, 16)}-${Math.round(wallMs)}-${call}` };
+  if (found?.value.id === self) return push(room, caller, order, ctx);
   const bolts = found === null ? view.members.map(({ id }) => id) : [found.value.id];
   const most = choice.type === "names" || dryRun ? 0 : Math.max(...bolts.map((one) => machines.at(one)?.size ?? 0));
   const moreMs = Math.floor(most / pageMax) * toMs(pushTimeout);
-  const question = { kind: "push", bolts, request: { type: "push", ...options }, moreMs } as const;
+  const question = { kind: "push", bolts, request: { type: "push", ...order }, moreMs } as const;
   const isStarted = ctx.gather(call, question, { type: "push", dryRun });
-  if (isStarted && found === null) push(room, { type: "relay", call }, options, ctx);
+  if (isStarted && found === null) push(room, { type: "relay", call }, order, ctx);
 }
 
 function whyInvalid(choice: PushSelection): Refusal | null {
@@ -243,12 +320,18 @@ function whyInvalid(choice: PushSelection): Refusal | null {
 }
 
 /** Answers the caller of a job that is done. */
-export function answerPush(caller: PushCaller, report: PushReport, dryRun: boolean, ctx: EnvoysContext): void {
+function answerPush(
+  room: EnvoysRoom,
+  caller: PushCaller,
+  report: BoltPushReport,
+  dryRun: boolean,
+  ctx: EnvoysContext,
+): void {
   switch (caller.type) {
     case "peer":
       return ctx.respond(caller.call, { type: "pushed", report });
     case "admin":
-      return ctx.respond(caller.call, { type: "pushed", report, missing: [], dryRun });
+      return answerOperator(room, caller.call, dryRun, [report], [], ctx);
     case "relay":
       return ctx.addReply(caller.call, { type: "pushed", report });
     default:
@@ -269,16 +352,31 @@ export function answerPushed(
   replies: readonly MemberReply[],
   ctx: EnvoysContext,
 ): void {
-  const [first = emptyPushReport, ...others] = replies.flatMap(({ reply }) =>
-    reply?.type === "pushed" ? [reply.report] : [],
-  );
+  const reports = replies.flatMap(({ reply }) => (reply?.type === "pushed" ? [reply.report] : []));
   const missing = replies.flatMap(({ bolt, reply }) => {
     if (reply?.type === "pushed") return [];
     const name = nameOf(ctx.world, bolt);
     return [{ bolt, name, why: (reply?.type === "refused" ? reply.refusal : refusals.boltUnavailable(name)).code }];
   });
-  const merged = others.reduce(mergePushReports, first);
+  answerOperator(room, call, dryRun, reports, missing, ctx);
+}
+
+function answerOperator(
+  room: EnvoysRoom,
+  call: CallId,
+  dryRun: boolean,
+  reports: readonly BoltPushReport[],
+  missing: PushAnswer["missing"],
+  ctx: EnvoysContext,
+): void {
+  const [first = emptyPushReport, ...others] = reports;
+  const merged = others.reduce<PushReport>(mergePushReports, first);
   const unasked = [...missing, ...formerOwners(merged.unknown, ctx.world)];
+  for (const bolt of reports.flatMap(({ unreached = [] }) => unreached)) {
+    const name = nameOf(ctx.world, bolt);
+    if (!unasked.some((one) => one.bolt === bolt))
+      unasked.push({ bolt, name, why: refusals.boltUnavailable(name).code });
+  }
   ctx.respond(call, {
     type: "pushed",
     report: withUnreached(merged, unasked, room, ctx.world),

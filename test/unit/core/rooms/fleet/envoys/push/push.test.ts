@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { Bolt } from "../../../../../../../src/core/bolt/bolt.ts";
 import type { Input } from "../../../../../../../src/core/bolt/machine.ts";
 import { required } from "../../../../../../../src/core/kernel/assert.ts";
+import { firstPlacement, handedTo } from "../../../../../../../src/core/fleet-model/placement.ts";
 import { ofMs } from "../../../../../../../src/core/kernel/time.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../../../../src/core/protocol/admin.ts";
 import type { PushSelection } from "../../../../../../../src/core/protocol/push.ts";
@@ -110,6 +111,66 @@ test.each([
   const sent = toldPush(north, "web1");
   north.execute(move);
   expect(checkIn(north, "web1", { push: isPushed ? 0 : sent })).toMatchObject({ type: "placed", isPushed });
+});
+
+/** North has let web1 go and sent its agent on. West has only its promise, and no question of north has reached it. */
+function justMoved(): ReturnType<typeof twoBolts> & { readonly arrive: () => unknown } {
+  const bolts = twoBolts();
+  const { harness, north, west } = bolts;
+  north.ask(move);
+  harness.until((next) => next.type === "request" && next.call.request.type === "arrived");
+  expect(checkIn(north, "web1")).toMatchObject({ type: "placed", isPushed: false });
+  const held = handedTo(firstPlacement(north.id), west.id);
+  return { ...bolts, arrive: () => checkIn(west, "web1", { held }) };
+}
+const everywhere: AdminRequest = { type: "push", bolt: null, choice: { type: "all" }, dryRun: false };
+
+test("CV-13 a push follows an agent that has been sent on, and waits there over a restart", () => {
+  const { harness, north, west, arrive } = justMoved();
+  const told = north.ask(all);
+  endTries(harness, north);
+  endTries(harness, west);
+  expect(toldOf(told.answer)).toMatchObject({ report: { counts: { queued: 1, unreachable: 0 } }, missing: [] });
+  west.restart();
+  expect(arrive()).toMatchObject({ type: "same", push: harness.wallMs });
+});
+
+test("an envoy that both bolts of a hand-over list is pushed and counted once", () => {
+  const { harness, north, west, arrive } = justMoved();
+  arrive();
+  const told = north.ask(everywhere);
+  harness.settle();
+  expect(west.pushes).toHaveLength(1);
+  endTries(harness, west, "web1");
+  expect(toldOf(told.answer).report.counts).toEqual({ delivered: 1, queued: 0, unreachable: 0 });
+});
+
+test("CV-13 a push that cannot follow its envoy is not called queued, and names the target as missing", () => {
+  const { harness, north, west } = justMoved();
+  harness.cut(north, west);
+  const told = north.ask(all);
+  endTries(harness, north);
+  const counts = { queued: 0, unreachable: 1 };
+  expect(toldOf(told.answer)).toMatchObject({ report: { counts }, missing: [{ name: "west" }] });
+  expect(checkIn(north, "web1")).toMatchObject({ type: "placed", isPushed: true });
+});
+
+test("an envoy counts once by its better result, when its source cannot reach a target that answers", () => {
+  const { harness, north, west, arrive } = justMoved();
+  arrive();
+  harness.cut(north, west);
+  const told = west.ask(everywhere);
+  endTries(harness, north);
+  endTries(harness, west, "web1");
+  expect(toldOf(told.answer).report).toMatchObject({ counts: { delivered: 1, unreachable: 0 }, envoys: [{}] });
+});
+
+test("a healthy envoy that its target lists as moving is queued", () => {
+  const { harness, north, west } = twoBolts();
+  north.execute(move);
+  const told = west.ask({ ...everywhere, bolt: "west" });
+  endTries(harness, west);
+  expect(toldOf(told.answer).report.counts).toEqual({ delivered: 0, queued: 1, unreachable: 0 });
 });
 
 test("CV-13 reached or not, an agent is told at its next check-in, until it has heard, also after a restart", () => {
