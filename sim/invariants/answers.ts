@@ -1,6 +1,7 @@
 /**
  * Checks that a bolt answers every request of an operator, a peer or an agent within a stated time (I24). The time
- * starts anew whenever the bolt cannot go on: while it is slow, or waits long for its disk or for a transfer.
+ * starts anew whenever the bolt cannot go on: while it is slow, or waits long for its disk, or for a transfer
+ * from or to it.
  */
 import type { AnyRequest, Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { SimProcess } from "../world/process.ts";
@@ -37,8 +38,11 @@ export class Answers implements Oracle {
       open = { epoch: server.epoch(), requests: new Map(), waits: new Map(), heldUpUs: 0, pauses: server.pauses };
       this.#open.set(server, open);
     }
-    if (input.type === "request") open.requests.set(input.call, { request: input.request, atUs: nowUs });
-    else if (input.type === "reply" || "ticket" in input) {
+    if (input.type === "request") {
+      open.requests.set(input.call, { request: input.request, atUs: nowUs });
+      // A publish is answered once a peer has fetched its files.
+      if ("peer" in input.request && input.request.peer.type === "file-part") open.heldUpUs = nowUs;
+    } else if (input.type === "reply" || "ticket" in input) {
       const wait = input.type === "reply" ? -input.call : input.ticket;
       if (nowUs - (open.waits.get(wait) ?? nowUs) > briefUs) open.heldUpUs = nowUs;
       open.waits.delete(wait);
