@@ -267,7 +267,7 @@ function recall(room: EnvoysRoom, notes: readonly TokenNote[], ctx: EnvoysContex
     return { id, genesis, pattern, count, madeMs, expiresMs, isRevoked: false, bolts, isTotal };
   });
   room.tokens = [...room.tokens, ...recalled].sort((a, b) => a.madeMs - b.madeMs);
-  if (whyNoWrites(world) === null) ctx.store([tokensSetting(room)], [], null);
+  if (world.storeFailed === null) ctx.store([tokensSetting(room)], [], null);
   tell(
     ownNotes(room, world).filter(({ id }) => !known.has(id)),
     world.links,
@@ -312,7 +312,8 @@ function keep(room: EnvoysRoom, notes: readonly TokenNote[], ctx: EnvoysContext)
     return bolts === undefined ? saved : [...saved, bolts];
   });
   const write = { type: "setting", name: settingNames.tokensOfOthers, value: JSON.stringify(saved) } as const;
-  if (whyNoWrites(ctx.world) === null) ctx.store([write], [], null);
+  // A note is news only once, so it is stored even while the standby is awaited.
+  if (ctx.world.storeFailed === null) ctx.store([write], [], null);
   return news;
 }
 
