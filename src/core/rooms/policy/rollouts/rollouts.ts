@@ -297,6 +297,8 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     const isNew = last !== rollout.key;
     inheritLeftovers(this.#room);
     if (isNew) state.progress = { of: rollout.key, passed: 0, witnessed: [], passedMs: [], isHalted: false };
+    // Under the progress of the predecessor, a start would carry the watches of this rollout over once more.
+    state.isProgressDirty ||= isNew;
     for (const watch of state.watches.values()) {
       if (isNew && last !== undefined) noteUnheard(scene, watch, last);
       putInWave(watch, waveOfWatch(rollout, watch));
