@@ -1,4 +1,4 @@
-/** Lists the invariants that every run must keep (I1 to I24). Those of a pair of servers are in copies.ts. */
+/** Lists the invariants that every run must keep (I1 to I25). Those of a pair of servers are in copies.ts. */
 import { Admissions } from "./admissions.ts";
 import { Ages } from "./ages.ts";
 import { bounds } from "./bounds.ts";
@@ -23,6 +23,7 @@ import { Resting } from "./resting.ts";
 import { RollbackPushes } from "./rollback-pushes.ts";
 import { Rosters } from "./roster-checks.ts";
 import { secrets } from "./secrets.ts";
+import { selfChecks } from "./self-checks.ts";
 import { Service } from "./service.ts";
 import { Settled } from "./settled.ts";
 import { Spreading } from "./spreading.ts";
@@ -33,6 +34,7 @@ export function invariantsOf(stage: Stage, facts: Facts): Oracle[] {
     new Logs(stage),
     new Admissions(stage),
     new Restarts(stage),
+    selfChecks(stage),
     new Spreading(stage),
     new Inquiries(stage),
     new Resting(stage),

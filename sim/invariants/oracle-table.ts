@@ -24,6 +24,7 @@ export const oracleTable: Readonly<Record<string, readonly [name: string, expect
   I22: ["overload-ends", "an overloaded bolt recovers, and serves every machine again"],
   I23: ["leaver-falls-silent", "a bolt that has left stops dialing the members that know it"],
   I24: ["work-ends", "all work comes to an end, and an idle bolt repeats only its periodic tasks"],
+  I25: ["rooms-add-up", "the indexes and counters of a room follow from its records, and its memory matches its disk"],
   P1: [
     "refusals-change-nothing",
     "a refused order or a dry run changes nothing, and a dry run predicts the real order",

@@ -20,7 +20,7 @@ import type { Concern } from "./violation.ts";
 type UpTo6 = 1 | 2 | 3 | 4 | 5 | 6;
 type UpTo10 = UpTo6 | 7 | 8 | 9 | 10;
 export type PromiseId = `P${UpTo10 | 11}` | `R${UpTo6}` | `O${UpTo10}`;
-export type InvariantId = `I${UpTo10 | 11 | 12 | 13 | 14 | 15 | 16 | 17 | 18 | 19 | 20 | 21 | 22 | 23 | 24}`;
+export type InvariantId = `I${UpTo10 | 11 | 12 | 13 | 14 | 15 | 16 | 17 | 18 | 19 | 20 | 21 | 22 | 23 | 24 | 25}`;
 
 /** The name under which a precondition is counted. It begins with the id of its oracle. */
 export type Assertion = `${InvariantId | PromiseId | "any:"} ${string}`;

@@ -3,7 +3,7 @@ import { oracleTable } from "./oracle-table.ts";
 
 /** A violated oracle or expectation. */
 export interface Violation {
-  /** `I1` to `I24`, `P1` to `P11`, `R1` to `R6`, `O1` to `O10`, `bug`, `expect`, `step`, `unjudged`, `strict`, `limitation` or `differs`. */
+  /** `I1` to `I25`, `P1` to `P11`, `R1` to `R6`, `O1` to `O10`, `bug`, `expect`, `step`, `unjudged`, `strict`, `limitation` or `differs`. */
   readonly oracle: string;
   readonly atUs: number;
   /** The event in which it was found; 0 for a periodic check between two events. */
@@ -73,7 +73,7 @@ export class Violations {
 export function survivesPileUps(oracle: string, concern: Concern | undefined): boolean {
   return (
     !oracleNames.has(oracle) ||
-    ["I6", "I7", "I10", "P11"].includes(oracle) ||
+    ["I6", "I7", "I10", "I25", "P11"].includes(oracle) ||
     (oracle === "P3" && concern === "authority")
   );
 }

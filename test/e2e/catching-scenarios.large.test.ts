@@ -13,7 +13,8 @@ import { tempFolder } from "../support/temp-folder.ts";
 const root = join(import.meta.dirname, "..", "..");
 
 test("SM-9 an oracle finds each of these bugs in its scenario", async () => {
-  const { mutants } = readCatalog(join(root, shippedCatalog), root);
+  const catalogs = [shippedCatalog, "sim/mutants/self-checks.yaml"];
+  const mutants = catalogs.flatMap((catalog) => readCatalog(join(root, catalog), root).mutants);
   const chosen = mutants.filter(({ name }) => catchingScenarios.some(([bug]) => bug === name));
   const file = join(tempFolder(), "switched.cjs");
   writeFileSync(file, await buildMutant(root, "test/support/play-lines.ts", withSwitches(root, chosen)));

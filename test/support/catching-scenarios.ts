@@ -21,4 +21,11 @@ export const catchingScenarios = [
   ["restored-halts-nothing", "rollouts/restored-bolt-halts", "R1"],
   ["not-of-a-fact-is-true", "policy/conditions-on-facts", "P3"],
   ["restored-server-founds", "restores/founding-is-refused", "P2"],
+  ["arrived-machine-stays-promised", "fleet/rebalance-target-away", "I25"],
+  ["departed-bolt-stays-an-author", "roster/leave-with-successor", "I25"],
+  ["answered-calls-stay-counted", "roster/leave-with-successor", "I25"],
+  ["answered-joins-stay-counted", "roster/leave-with-successor", "I25"],
+  ["high-water-is-not-stored", "roster/leave-with-successor", "I25"],
+  ["new-rollout-is-not-stored", "found/rollouts/a-rollout-begins-while-its-canary-is-away", "I25"],
+  ["token-is-not-stored-without-standby", "found/standby/a-token-comes-while-the-standby-is-awaited", "I25"],
 ] as const;

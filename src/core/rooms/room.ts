@@ -12,6 +12,7 @@ import type { FileOutcome } from "../protocol/files.ts";
 import type { PeerRequest } from "../protocol/peer.ts";
 import type { CallId, CallOutcome, ContinuationOf, Continuations, RoomContext, Tagged, World } from "./context.ts";
 import type { MemberReply } from "./gather.ts";
+import type { AwaitedBy, SelfCheck } from "./self-check.ts";
 
 /** The caller: a bolt, named by its stream, or an anonymous client. */
 export type PeerCaller =
@@ -91,5 +92,7 @@ export interface Room<Own extends Continuations, State> {
   handlers(ctx: RoomContext<Own, World, never>): Handlers<Own, never>;
   /** A room with this method must be listed in `Rooms.deadline` and `Rooms.onDue`. */
   deadline?(): Deadline | undefined;
+  /** For a room with derived or durable state, or with marks of work under way. */
+  selfCheck?(awaited: AwaitedBy<Own>, world: never): SelfCheck<State>;
   image(): State;
 }

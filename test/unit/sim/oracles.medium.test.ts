@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { loadFindings } from "../../../sim/invariants/bounds.ts";
 import { Counts } from "../../../sim/invariants/counts.ts";
-import { stateFindings, strandedFindings } from "../../../sim/invariants/final-state.ts";
+import { stateFindings } from "../../../sim/invariants/final-state.ts";
 import { handOvers } from "../../../sim/invariants/hand-overs.ts";
 import { IdleBolts } from "../../../sim/invariants/idle-bolts.ts";
 import { memoryOf } from "../../../sim/invariants/leaks.ts";
@@ -287,12 +287,8 @@ test("SM-9 I21 a restored bolt that lacks a machine which its peers know is repo
   expect(findingsWith(true)).toEqual([]);
 });
 
-test("SM-9 I24 work that nothing will end is reported, and so is what a bolt remembers of a machine", () => {
-  const { bolt, process, envoy } = boltOf("b1");
-  const image = bolt.image();
-  expect(strandedFindings(bolt, image)).toEqual([]);
-  image.rooms.rollouts.isSaving = true;
-  expect(strandedFindings(bolt, image)).toEqual([["I24", expect.stringContaining("a step of a rollout")]]);
+test("SM-9 I24 what a bolt remembers of a machine is reported", () => {
+  const { process, envoy } = boltOf("b1");
   expect(memoryOf(process, [{ id: "a stranger" } as SimEnvoy])).toBeNull();
   expect(memoryOf(process, [envoy])).toMatch(/^rooms\.envoys\./u);
 });

@@ -30,6 +30,7 @@ import type {
   Setback,
   Wait,
 } from "./state.ts";
+import type { AwaitedBy, SelfCheck } from "../self-check.ts";
 
 /** How long members are asked again. An operator who stops harm has to learn soon where it goes on. */
 const patienceMs = { all: toMs(callTimeout), one: 10_000 } as const;
@@ -85,6 +86,11 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
     for (const { asked } of this.#state.waits.values())
       for (const { retryAt } of asked.values()) at = earliest(at, retryAt ?? undefined);
     return at === undefined ? undefined : { at, why: "ask again whether an order is stored" };
+  }
+
+  selfCheck(awaited: AwaitedBy<ConfirmationContinuations>): SelfCheck<ConfirmationState> {
+    const { calls, waits } = this.#state;
+    return { derived: { calls: [calls, awaited("asked").length] }, underWay: { waits } };
   }
 
   image(): ConfirmationState {

@@ -82,6 +82,8 @@ import { imageOf, roomOf } from "./image.ts";
 import type { ReportedFleetOf } from "../../../protocol/machines.ts";
 import type { FleetEvent } from "../events.ts";
 import type { WaitsView, FleetWorld } from "../world.ts";
+import type { AwaitedBy, SelfCheck } from "../../self-check.ts";
+import { checkEnvoys } from "./self-check.ts";
 
 /** The status names at most this many of the agents that wait for an operator to admit them. */
 const unconfirmedNamed = 3;
@@ -447,6 +449,10 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
 
   waits(world: World): WaitsView {
     return waitsOf(this.#room, world);
+  }
+
+  selfCheck(awaited: AwaitedBy<EnvoysContinuations>, world: World): SelfCheck<EnvoysState> {
+    return checkEnvoys(this.#room, awaited, world);
   }
 
   image(): EnvoysState {

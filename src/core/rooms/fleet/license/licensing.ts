@@ -25,6 +25,7 @@ import { parseLicense, type License } from "./terms.ts";
 import { goneBolts, whyGone } from "../../spanner/gone-bolts.ts";
 import type { FleetContext, FleetWorld } from "../world.ts";
 import type { FleetEvent } from "../events.ts";
+import { fieldsOf, type SelfCheck } from "../../self-check.ts";
 
 /** The continuations of this room, by operation. */
 export interface LicenseContinuations {
@@ -138,6 +139,10 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
 
   deadline(): Deadline | undefined {
     return this.#soonest.consider(this.#nextCountAt, "licence count").take();
+  }
+
+  selfCheck(): SelfCheck<LicenseState> {
+    return { written: (atStart) => fieldsOf(this.image(), atStart, "fullSinceMs") };
   }
 
   image(): LicenseState {

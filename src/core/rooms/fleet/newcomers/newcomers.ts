@@ -22,6 +22,7 @@ import type { FailedAndGone } from "../../../protocol/runs.ts";
 import { whyNoWrites } from "../../storage.ts";
 import type { FleetContext, FleetWorld } from "../world.ts";
 import type { FleetEvent } from "../events.ts";
+import type { SelfCheck } from "../../self-check.ts";
 
 export interface NewcomersState {
   /** The enrollments that have no answer yet. */
@@ -180,6 +181,10 @@ export class Newcomers implements Room<NoContinuations, NewcomersState> {
 
   deadline(): Deadline | undefined {
     return this.#soonest.consider(this.#state.dueAt, "tell of newcomers").take();
+  }
+
+  selfCheck(): SelfCheck<NewcomersState> {
+    return { underWay: { asking: this.#state.asking } };
   }
 
   image(): NewcomersState {

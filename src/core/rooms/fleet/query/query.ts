@@ -66,6 +66,8 @@ import type { FleetEvent } from "../events.ts";
 import type { FleetWorld } from "../world.ts";
 import { machinesView } from "./machines/machines-view.ts";
 import { copyOfQueries } from "./held-fleets.ts";
+import type { AwaitedBy, SelfCheck } from "../../self-check.ts";
+import { checkQuery } from "./self-check.ts";
 
 export class Query implements Room<QueryContinuations, QueryState> {
   readonly #room: QueryRoom;
@@ -340,6 +342,10 @@ export class Query implements Room<QueryContinuations, QueryState> {
       .consider(this.#room.nextPullAt, "bring copies of fleets up to date")
       .consider(searchDueAt(this.#room), "ask for the envoys of a bolt that is gone")
       .take();
+  }
+
+  selfCheck(awaited: AwaitedBy<QueryContinuations>): SelfCheck<QueryState> {
+    return checkQuery(this.#room, awaited);
   }
 
   image(): QueryState {

@@ -29,6 +29,7 @@ import * as refusals from "./refusals.ts";
 import { noteShown, takeShown, tell, tellIfNew, tellSoon } from "./shown.ts";
 import { StandingPauses, standingOf } from "./standing.ts";
 import type { Fleets, PausesContext, PausesContinuations, PausesRoom, PausesState } from "./state.ts";
+import { fieldsOf, type SelfCheck } from "../../self-check.ts";
 
 /** How long another bolt's question waits for its row, which is less than that bolt waits; and how many may. */
 const questionWait = ofMs(2_000);
@@ -157,6 +158,15 @@ export class Pauses implements Room<PausesContinuations, PausesState> {
     const { tellAt, questions } = this.#room.state;
     const at = earliest(tellAt ?? undefined, questions[0]?.until);
     return at === undefined ? undefined : { at, why: "look after freezes and holds" };
+  }
+
+  selfCheck(): SelfCheck<PausesState> {
+    const { state } = this.#room;
+    return {
+      stored: (atStart) => fieldsOf(state, atStart, "local"),
+      written: (atStart) => fieldsOf(state, atStart, "written", "stored"),
+      underWay: { orders: state.orders, questions: state.questions, isCarrying: state.isCarrying },
+    };
   }
 
   image(): PausesState {

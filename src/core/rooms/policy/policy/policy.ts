@@ -94,6 +94,8 @@ import type { FrozenLack } from "../../../protocol/pauses.ts";
 import type { PolicyEvent } from "../events.ts";
 import type { Appended } from "../../spanner/events.ts";
 import { archived, archiveUnused, onArchived, onLoadedForArchive, savedArchive } from "./archive.ts";
+import type { AwaitedBy, SelfCheck } from "../../self-check.ts";
+import { checkPolicy } from "./self-check.ts";
 
 type Outcomes = OutcomeHandlers<PolicyContinuations>;
 
@@ -503,6 +505,10 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
   isBarred(tree: string): boolean {
     const { held, unservable, authors } = this.#room;
     return held.has(tree) && !unservable.has(tree) && !mayServe(authors, tree);
+  }
+
+  selfCheck(awaited: AwaitedBy<PolicyContinuations>): SelfCheck<PolicyState> {
+    return checkPolicy(this.#room, awaited);
   }
 
   image(): PolicyState {

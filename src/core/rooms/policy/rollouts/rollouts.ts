@@ -65,6 +65,8 @@ import { failureOf, troubleOf } from "./watch-state.ts";
 import { waveOfWatch } from "./watch.ts";
 import { offerOf } from "../../confirming.ts";
 import type { PolicyEvent } from "../events.ts";
+import type { AwaitedBy, SelfCheck } from "../../self-check.ts";
+import { checkRollouts } from "./self-check.ts";
 
 /** What this room reads of the policy room. */
 export interface History {
@@ -226,6 +228,10 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
   deadline(): Deadline | undefined {
     const at = this.#room.state.roundAt;
     return at === null ? undefined : { at, why: "look after the rollout" };
+  }
+
+  selfCheck(awaited: AwaitedBy<RolloutsContinuations>, world: PolicyWorld): SelfCheck<RolloutsState> {
+    return checkRollouts(this.#room, awaited, world);
   }
 
   image(): RolloutsState {

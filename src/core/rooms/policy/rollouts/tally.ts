@@ -8,7 +8,7 @@ import { reportLimits, type Progress, type ReportedWave } from "../../../protoco
 import type { CanaryState } from "../../../protocol/rollouts.ts";
 import { shortKey } from "../../../roster/rollout-rows.ts";
 import type { PausesView } from "../../../protocol/pauses.ts";
-import { invariant, required } from "../../../kernel/assert.ts";
+import { required } from "../../../kernel/assert.ts";
 import { dropWatch } from "./disk.ts";
 import { holdsFinish } from "./first-boots.ts";
 import { allBolts, heededBolts, isReporting, progressOf, toleranceOf, turnOf } from "./gate.ts";
@@ -19,7 +19,7 @@ import type { Suspicion, Waiter } from "./state.ts";
 import { onSilent, suspicionAbout } from "./suspects.ts";
 import { markAwaited } from "./marks.ts";
 import { comeBack, miss } from "./transitions.ts";
-import { contradictionIn, failureOf, isAway, isHealthy, refusalOf, troubleOf, type Watch } from "./watch-state.ts";
+import { failureOf, isAway, isHealthy, refusalOf, troubleOf, type Watch } from "./watch-state.ts";
 import { isAwaited, isBaking, isExcused, isExempt, isInRole } from "./watch.ts";
 
 /** A machine that has left this bolt is silent once no other has had it for so many check-in intervals. */
@@ -127,8 +127,6 @@ function fillPlaces(scene: Scene, { canaries, retired }: Tally): void {
 
 function countWatch(scene: Scene, watch: Watch, machine: RolloutMachine | undefined, tally: Tally): void {
   const counts = required(tally.waves[watch.wave ?? -1], "a watch has a wave that the plan lacks");
-  const contradiction = contradictionIn(watch);
-  invariant(contradiction === null, contradiction ?? "");
   const isTroubled = troubleOf(watch) !== null && !isExcused(watch, scene);
   const suspicion = suspicionAbout(watch, scene);
   // A machine that has left, and that the report has no room to name, would be taken for an unknown one (missing.ts).

@@ -65,6 +65,8 @@ import { hasPeers } from "../../../roster/pairs.ts";
 import type { DiskReport } from "../../../protocol/disk.ts";
 import type { SpannerEvent } from "../events.ts";
 import { onDiskReport } from "./disk-reports.ts";
+import type { SelfCheck } from "../../self-check.ts";
+import { checkGossip } from "./self-check.ts";
 
 /** A received message; `from` is the bolt at the other end of a stream. */
 export interface ReceivedMessage {
@@ -395,6 +397,10 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
       .consider(exchanges.nextAt, "exchange")
       .consider(state.writeHighWaterAt, "write marks")
       .take();
+  }
+
+  selfCheck(_: unknown, world: World): SelfCheck<GossipState> {
+    return checkGossip(this.#room, world);
   }
 
   image(): GossipState {

@@ -32,6 +32,7 @@ import {
 import type { World } from "../../context.ts";
 import type { SpannerEvent } from "../events.ts";
 import { alarmedNames, savedAlarms } from "./alarms.ts";
+import { fieldsOf, without, type SelfCheck } from "../../self-check.ts";
 
 type Outcomes = OutcomeHandlers<JournalContinuations>;
 
@@ -179,6 +180,20 @@ export class Journal implements Room<JournalContinuations, JournalState> {
   deadline(): Deadline | undefined {
     const at = this.#state.tellAt;
     return at === null ? undefined : { at, why: "tell the head of the journal" };
+  }
+
+  selfCheck(): SelfCheck<JournalState> {
+    // A replica takes its place before its first write, and its time rises without one.
+    const filled = ({ replicas }: JournalState): unknown =>
+      without(
+        "asOfMs",
+        [...replicas].filter(([, { head }]) => head.seq > 0),
+      );
+    return {
+      stored: (atStart) => ({ replicas: [filled(this.#state), filled(atStart)] }),
+      written: (atStart) => fieldsOf(this.#state, atStart, "testimonies", "alarms"),
+      underWay: { following: this.#state.following },
+    };
   }
 
   image(): JournalState {

@@ -50,6 +50,7 @@ import { endReading, onCopiedRows, readCopies } from "./copied-rows.ts";
 import { followPeers, whyNotStandalone } from "./pairing.ts";
 import { onPrimaryProbed, onPromote } from "./promote.ts";
 import { onVouchDue, planVouch } from "./vouching.ts";
+import { sumOf, type AwaitedBy, type SelfCheck } from "../../self-check.ts";
 
 /** The default for a bolt without a gossip room. */
 const noNeighbors: Neighbors = {
@@ -188,6 +189,19 @@ export class Membership implements Room<MembershipContinuations, MembershipState
   deadline(): Deadline | undefined {
     const at = this.#room.state.vouchAt;
     return at === null ? undefined : { at, why: "vouch for a row" };
+  }
+
+  selfCheck(awaited: AwaitedBy<MembershipContinuations>): SelfCheck<MembershipState> {
+    const { admissions, waitingRedemptions, relays, isWritingProfile, logWriter } = this.#room.state;
+    const writing = [...admissions.values()].filter((one) => one.phase === "writing");
+    return {
+      derived: {
+        waitingRedemptions: [waitingRedemptions, sumOf(writing, ({ redemptions }) => redemptions.length)],
+        relays: [relays, awaited("relay").length],
+        isWritingProfile: [isWritingProfile, awaited("profile").length > 0],
+      },
+      underWay: { "a write of a row": logWriter.writing, admissions: writing },
+    };
   }
 
   image(): MembershipState {

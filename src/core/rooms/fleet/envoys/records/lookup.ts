@@ -301,7 +301,7 @@ function agentOf(room: EnvoysRoom, envoy: EnvoyId, world: World): HeardAgent | u
 }
 
 /** The row of an envoy; null when it is neither served, absent nor removed in a way that others have to know. */
-function rowOf(room: EnvoysRoom, envoy: EnvoyId, world: World): FleetRow | null {
+export function rowOf(room: EnvoysRoom, envoy: EnvoyId, world: World): FleetRow | null {
   const { ledger, served, handed } = room;
   const record = ledger.get(envoy)?.record;
   if (record?.state.type === "removed")
