@@ -3,8 +3,7 @@ import { fieldsOf, mapOver, readingsOf, sumOf, type AwaitedBy, type SelfCheck } 
 import type { PolicyContinuations, PolicyRoom, PolicyState } from "./state.ts";
 
 export function checkPolicy(room: PolicyRoom, awaited: AwaitedBy<PolicyContinuations>): SelfCheck<PolicyState> {
-  const { files, publishing, censuses, withdrawnChecks, isWritingUnasked, fetch, storing } = room;
-  const { loading, computing, readers, isLoadingBase } = room;
+  const { files, publishing, censuses, withdrawnChecks, computing, readers } = room;
   const onDisk = (wanted: string): number => awaited("file").filter(({ step }) => step === wanted).length;
   const lines = [...files.lines.values()];
   const askedOn = lines.map(({ number }) => awaited("file-part").filter(({ line }) => line === number));
@@ -31,11 +30,10 @@ export function checkPolicy(room: PolicyRoom, awaited: AwaitedBy<PolicyContinuat
         frozen: ({ frozen }) => frozen.versions.flatMap(({ row, tree }) => (row === null ? tree : [])),
       }),
     underWay: {
-      ...{ publishing, censuses, withdrawnChecks, isWritingUnasked, fetch, storing, loading, computing, readers },
-      isLoadingBase,
-      "fetches of files": files.queue,
-      "a read of a frozen version": room.frozen.isLoading,
-      "a read for a dry run": room.dryRuns.loads,
+      "a publish": [publishing, censuses, withdrawnChecks, computing, readers].some(({ size }) => size > 0),
+      isWritingUnasked: room.isWritingUnasked,
+      "a fetch": room.fetch ?? room.storing.size + files.queue.size,
+      "a read": room.loading ?? (room.isLoadingBase || room.frozen.isLoading || room.dryRuns.loads),
     },
   };
 }
