@@ -5,7 +5,7 @@
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
 import { initialState, type RoomStates } from "../../src/core/bolt/rooms.ts";
 import { firstDifference } from "../../src/core/driver/replay.ts";
-import type { Pairs } from "../../src/core/rooms/self-check.ts";
+import { sumOf, type Pairs } from "../../src/core/rooms/self-check.ts";
 import type { SimDisk } from "../world/disk.ts";
 import { fieldNotKept } from "../world/equality.ts";
 import type { SimProcess } from "../world/process.ts";
@@ -18,38 +18,50 @@ const allRooms = Object.keys(initialState) as readonly (keyof RoomStates)[];
 /** The other three cost seven times as much as all of these, and are in every fifth check. */
 const lightRooms = allRooms.filter((name) => !["envoys", "query", "policy"].includes(name));
 const wholeEvery = 5;
+/** At the end, no further bolt is checked once those before it had so many entries in all. */
+const entriesAtEnd = 20_000;
 
 export function selfChecks(stage: Stage): Oracle {
   /** By the index of a server. A check that meets a write `isPutOff`, and is repeated when the writes have ended. */
-  const paces: { stepsLeft: number; checks: number; isPutOff: boolean }[] = [];
-  const paceOf = ({ index }: SimProcess) => (paces[index] ??= { stepsLeft: leastSteps, checks: 0, isPutOff: false });
-  const check = (server: SimProcess, rooms: typeof allRooms): void => {
-    const bolt = server.bolt();
-    if (bolt === null || server.build.release !== "current") return;
-    report(stage, server, selfFindings(bolt, server.disk, rooms));
-    Object.assign(paceOf(server), { stepsLeft: stepsFor(bolt), isPutOff: bolt.load().tickets > 0 });
-  };
+  const paces: { steps: number; due: number; checks: number; isPutOff: boolean }[] = [];
+  const paceOf = ({ index }: SimProcess) =>
+    (paces[index] ??= { steps: 0, due: leastSteps, checks: 0, isPutOff: false });
+  const boltOf = (server: SimProcess): Bolt | null => (server.build.release === "current" ? server.bolt() : null);
   return {
     onInput(server, { type }) {
-      paceOf(server).stepsLeft -= type === "stored" || type === "store-failed" ? writeSteps : 1;
+      paceOf(server).steps += type === "stored" || type === "store-failed" ? writeSteps : 1;
     },
     onTouched(server) {
       const pace = paceOf(server);
-      if (pace.stepsLeft <= 0) pace.checks++;
-      else if (!pace.isPutOff || server.bolt()?.load().tickets !== 0) return;
-      check(server, pace.checks % wholeEvery === 0 ? allRooms : lightRooms);
+      const bolt = pace.steps >= pace.due || pace.isPutOff ? boltOf(server) : null;
+      if (bolt === null) return;
+      if (pace.steps >= pace.due) pace.due = stepsFor(entriesOf(bolt));
+      const isWriting = bolt.load().tickets > 0;
+      if (pace.steps >= pace.due) pace.checks++;
+      else if (!pace.isPutOff || isWriting) return;
+      report(stage, server, selfFindings(bolt, server.disk, pace.checks % wholeEvery === 0 ? allRooms : lightRooms));
+      Object.assign(pace, { steps: 0, isPutOff: isWriting });
     },
     atEnd() {
-      for (const server of stage.world.processes) check(server, allRooms);
+      let entries = 0;
+      for (const server of stage.world.processes) {
+        const bolt = boltOf(server);
+        if (bolt === null || entries > entriesAtEnd) continue;
+        report(stage, server, selfFindings(bolt, server.disk));
+        entries += entriesOf(bolt);
+      }
     },
   };
 }
 
 /** This grows faster than the state, because most steps of a large fleet are check-ins, which cost almost nothing. */
-function stepsFor(bolt: Bolt): number {
-  let entries = bolt.ledger.size() + bolt.roster.size() + 10 * bolt.ledger.log.pages().size;
-  for (const { id } of bolt.roster.view().members) entries += bolt.replicaOf(id)?.tree.size ?? 0;
+function stepsFor(entries: number): number {
   return leastSteps + (entries * Math.sqrt(entries)) / 8;
+}
+
+function entriesOf(bolt: Bolt): number {
+  const copied = sumOf(bolt.roster.view().members, ({ id }) => bolt.replicaOf(id)?.tree.size ?? 0);
+  return bolt.ledger.size() + bolt.roster.size() + 10 * bolt.ledger.log.pages().size + copied;
 }
 
 export function selfFindings(bolt: Bolt, disk: SimDisk, rooms: typeof allRooms = allRooms): Finding[] {

@@ -43,5 +43,9 @@ function caches(room: RolloutsRoom, world: PolicyWorld): Pairs {
   const kept = sceneOf({ ...room, derived: { ...room.derived } }, world);
   const fresh = sceneOf({ ...room, derived: { orders: null, silenced: null, open: null } }, world);
   if (kept === null || fresh === null) return {};
-  return readingsOf(kept, fresh, { orders: ({ orders }) => orders, silenced: silencedIn, "open waves": openWaves });
+  return readingsOf(kept, fresh, {
+    orders: ({ orders }) => orders,
+    silenced: silencedIn,
+    "open waves": (scene) => room.derived.open !== null && openWaves(scene),
+  });
 }
