@@ -27,6 +27,7 @@ export const oracleTable: Readonly<Record<string, readonly [name: string, expect
     "work-ends",
     "every request is answered, all work comes to an end, and an idle bolt repeats only its periodic tasks",
   ],
+  I25: ["rooms-add-up", "the indexes and counters of a room follow from its records, and its memory matches its disk"],
   P1: [
     "refusals-change-nothing",
     "a refused order or a dry run changes nothing, and a dry run predicts the real order",

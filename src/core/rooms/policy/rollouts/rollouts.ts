@@ -65,6 +65,8 @@ import { failureOf, troubleOf } from "./watch-state.ts";
 import { waveOfWatch } from "./watch.ts";
 import { offerOf } from "../../confirming.ts";
 import type { PolicyEvent } from "../events.ts";
+import type { AwaitedBy, SelfCheck } from "../../self-check.ts";
+import { checkRollouts } from "./self-check.ts";
 
 /** What this room reads of the policy room. */
 export interface History {
@@ -228,6 +230,10 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     return at === null ? undefined : { at, why: "look after the rollout" };
   }
 
+  selfCheck(awaited: AwaitedBy<RolloutsContinuations>, world: PolicyWorld): SelfCheck<RolloutsState> {
+    return checkRollouts(this.#room, awaited, world);
+  }
+
   image(): RolloutsState {
     return clonePlain(this.#room.state);
   }
@@ -297,6 +303,8 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     const isNew = last !== rollout.key;
     inheritLeftovers(this.#room);
     if (isNew) state.progress = { of: rollout.key, passed: 0, witnessed: [], passedMs: [], isHalted: false };
+    // Under the progress of the predecessor, a start would carry the watches of this rollout over once more.
+    state.isProgressDirty ||= isNew;
     for (const watch of state.watches.values()) {
       if (isNew && last !== undefined) noteUnheard(scene, watch, last);
       putInWave(watch, waveOfWatch(rollout, watch));
