@@ -32,6 +32,7 @@ export function repairAll(exercise: Exercise): void {
   exercise.awaitEqualRosters();
   const before = members.length;
   exercise.spanner.addReturned();
+  for (const server of members.slice(before)) setClock(exercise, server);
   // What a bolt that has joined again brings with it, such as a journal that has gone back, takes a moment to show.
   if (members.length > before) exercise.wait(2 * scene.world.calm.heartbeatUs);
   // The patterns of a drained or dead bolt count again.
