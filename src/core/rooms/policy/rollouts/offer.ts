@@ -37,7 +37,9 @@ export function offerFor(
   const offer = versionFor(scene, machine, details, isAhead, paused);
   const { base: policy, guardMs } = scene.rollout;
   const base = policy?.fingerprintFor(machine.hostname) ?? "";
-  const held = offer.policy?.fingerprintFor(machine.hostname) ?? details.fingerprint;
+  // With authors, a machine keeps a later release than the offered one.
+  const keeps = offer.policy === null || servedRelease(offer.policy)?.isBehind(details.software?.authors) === true;
+  const held = keeps ? details.fingerprint : offer.policy.fingerprintFor(machine.hostname);
   if (held === base) return offer;
   const watch = scene.room.state.watches.get(machine.envoy);
   // A guard could only take a first boot back to nothing, and would keep the agent from repeating its first run.

@@ -69,3 +69,21 @@ test("BK-103 an operator's halt is written beside that of the restore, once", ()
     /: the restored server b2 halted it; an operator halted it on server b1$/u,
   );
 });
+
+test("BK-101 a version from before the restore that comes back from a copy does not end the warning", () => {
+  const { run } = playLines([
+    "name: a restored standby",
+    "bolts: {count: 2, tier1: 5s, each: {b1: {peers: {standby: b2, sync: none}}}}",
+    "settle: 20s",
+    "steps:",
+    "  - {at: 0s, do: found, on: b1}",
+    "  - {at: 1s, do: admit, bolts: [b2], by: b1}",
+    "  - {at: 20s, do: backup, bolt: b2, as: night}",
+    "  - {at: 21s, do: publish, on: b2, says: later}",
+    "  - {at: 25s, fault: partition, groups: [[b1], [b2]], until: 40s}",
+    "  - {at: 33s, do: promote, on: b2}",
+    "  - {at: 50s, fault: crash, bolt: b1}",
+    "  - {at: 51s, do: restore, bolt: b2, backup: night, keep_config: true}",
+  ]);
+  expect(run.bolt("b2").status()).toMatchObject({ policy: { version: 1 }, restored: { state: "alone" } });
+});

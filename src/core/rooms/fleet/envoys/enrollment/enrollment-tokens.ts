@@ -32,6 +32,7 @@ import { nameOf } from "../../../../roster/names.ts";
 import type { CallId, CallOutcome, World } from "../../../context.ts";
 import { missingBolts, type MemberReply, type Question } from "../../../gather.ts";
 import { whyNoWrites } from "../../../storage.ts";
+import { isMovable } from "../moves/arrivals.ts";
 import { totalUses } from "../removals/token-uses.ts";
 import { reservedBefore } from "./reservations.ts";
 import { usesLeft } from "./uses-left.ts";
@@ -51,7 +52,14 @@ import type { Announcement } from "../removals/removals-state.ts";
 import { listedUses } from "./kept-tokens.ts";
 import { endedTokens, firstListed, openTokens, tokensSetting } from "./token-store.ts";
 import { done, type Outcome } from "../../../../kernel/refusal.ts";
-import { isEphemeralPattern, subjectOf, tagDigits, taggedPattern, withoutTag } from "../../../../pattern/ephemeral.ts";
+import {
+  isEphemeralPattern,
+  subjectOf,
+  tokenSubjectOf,
+  tagDigits,
+  taggedPattern,
+  withoutTag,
+} from "../../../../pattern/ephemeral.ts";
 import { linesForToken, type TokenLines } from "../../../../policy/token-lines.ts";
 import type { FleetWorld } from "../../world.ts";
 
@@ -194,8 +202,16 @@ export function tokenUses(
   bolt: BoltId,
   world: World,
 ): PeerReply {
-  const counts = ids.map((id) => listedUses(room, id, silent, world));
+  const elsewhere = servedElsewhere(room);
+  const counts = ids.map((id) => listedUses(room, id, silent, world) - (elsewhere.get(id)?.length ?? 0));
   return { type: "enrollment-token-uses", counts, reserved: reservedBefore(room, ids[0] ?? "", { turn, bolt }, world) };
+}
+
+/** By subject, the ephemeral machines that have a promise here, and that their source has not let go. They count there. */
+function servedElsewhere(room: EnvoysRoom): ReadonlyMap<string | null, readonly unknown[]> {
+  const records = room.ledger.expectedEnvoys().map((envoy) => room.ledger.get(envoy)?.record);
+  const offered = records.filter((record) => record !== undefined).filter((record) => !isMovable(room, record));
+  return Map.groupBy(offered, tokenSubjectOf);
 }
 
 /** The last step of `envoys token list`: sums each token's uses over all bolts, and answers the operator. */

@@ -38,6 +38,7 @@ import { whyNoWrites } from "../../../storage.ts";
 import { waitReply } from "../check-in/replies.ts";
 import { isRemembering } from "../removals/catch-up.ts";
 import { isRevoked } from "./enrollment-tokens.ts";
+import { followEphemeral } from "../ephemeral/forgetting.ts";
 import { inheritedUses, noteUsedToken } from "./kept-tokens.ts";
 import { reserveUse } from "./reservations.ts";
 import { fallbackAbove } from "../check-in/fallback-list.ts";
@@ -171,6 +172,7 @@ export function answerKnown(
   }
   const entry = required(room.ledger.get(envoy), "a known envoy has no record");
   const { record, assignment } = entry;
+  if (isEnrolling(record.state)) followEphemeral(room, record, ctx.world);
   if (assignment !== null && hasCurrentAssignment(entry, ctx.world)) answerEnrolled(room, call, type, assignment, ctx);
   else writeRecord(room, record, true, { type, call }, ctx);
 }

@@ -37,7 +37,7 @@ type Forgotten = Extract<EnvoysContinuation, { type: "forgotten" }>;
 const pageMax = 1_000;
 const sweepEveryMax = ofMs(30_000);
 
-/** Called for each record at a start, and whenever one is stored. */
+/** Called for each record at a start, whenever one is stored, and when its machine repeats its enrollment. */
 export function followEphemeral(room: EnvoysRoom, record: EnvoyRecord, world: World): void {
   const { ephemeral, ledger } = room;
   const { envoy, hostname, state } = record;

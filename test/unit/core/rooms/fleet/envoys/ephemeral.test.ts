@@ -532,3 +532,26 @@ test("a drain waits for an ephemeral machine that has fetched its new placement,
     report: { state: "draining", stragglers: [{ hostname: machine.name }] },
   });
 });
+
+test("EP-103 a machine that repeats its enrollment has been heard", () => {
+  const { harness, first, token } = site();
+  const machine = machineOf("a", token);
+  machine.enroll(first);
+  harness.run(8_000);
+  machine.enroll(first);
+  harness.run(8_000);
+  expect(recordsAt(first)).toBe(1);
+  harness.run(4_000);
+  expect(recordsAt(first)).toBe(0);
+});
+
+test("a token's list does not count a machine at a bolt to which it was only offered", () => {
+  const { harness, first, second, token } = site();
+  const { envoy } = served(first, "a", token);
+  // The target promises at once, and its answer is lost.
+  first.ask({ type: "reassign", envoy, from: first.id, to: second.id, dryRun: false });
+  harness.until((event) => event.type === "reply" && event.call.request.type === "offer-envoy");
+  harness.run(6_000);
+  expect([first, second].map(recordsAt)).toEqual([1, 1]);
+  expect(first.execute({ type: "token-list" })).toMatchObject({ tokens: [{ used: 1 }] });
+});

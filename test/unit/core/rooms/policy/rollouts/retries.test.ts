@@ -34,3 +34,20 @@ test.each([
   expect(run.world.envoys[0]?.machine.harmLog()).toHaveLength(tries);
   expect(run.bolt("b1").rolloutStatus()?.state).toBe(state);
 });
+
+test("a machine that has to keep a signed candidate gets a guard for it, although a halt offers it the base", () => {
+  const { run } = playLines([
+    "name: a crash before the stamp is saved",
+    "bolts: {count: 1, checkin: 10s}",
+    "settle: 20s",
+    "steps:",
+    "  - {at: 0s, do: found, on: b1}",
+    `  - {at: 1s, do: enroll, on: b1, hostname: ${host}}`,
+    "  - {at: 2s, do: set-authors, on: b1, keys: [anna, bob, carol], need: 1}",
+    `  - {at: 3s, ${version(1)}}`,
+    '  - {at: 50s, fault: agent-crash-at-write, envoys: "*", until: 70s, number: 1, moment: before}',
+    `  - {at: 51s, ${version(2)}, plan: {waves: [rest], bake: 1m, guard: 40s}}`,
+    "  - {at: 65s, do: rollout-halt, on: b1}",
+  ]);
+  expect(run.world.envoys[0]?.work?.guard).toMatchObject({ phase: "proven", silenceMs: 40_000 });
+});
