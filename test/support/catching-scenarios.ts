@@ -21,4 +21,6 @@ export const catchingScenarios = [
   ["restored-halts-nothing", "rollouts/restored-bolt-halts", "R1"],
   ["not-of-a-fact-is-true", "policy/conditions-on-facts", "P3"],
   ["restored-server-founds", "restores/founding-is-refused", "P2"],
+  ["unheard-machines-not-watched", "restores/machines-die-while-their-bolt-is-down", "P11"],
+  ["remembered-counts-as-online", "restores/machines-die-while-their-bolt-is-down", "P11"],
 ] as const;

@@ -17,3 +17,5 @@ steps:
   - {at: 4m21s, do: repair, activate: false}
   - {at: 4m36s, do: repair, activate: false}
   - {at: 4m51s, do: repair, activate: false}
+expect:
+  - {at: 2m, expect: {on: b1, counts: {offline: 1}}}

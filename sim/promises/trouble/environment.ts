@@ -35,8 +35,6 @@ export class Environment {
     readonly isWaiting: boolean;
     readonly sinceUs: number;
   }[] = [];
-  /** The last moment at which the fault `slow` held each server. */
-  readonly #slowedUs: number[] = [];
   /** The interval of heartbeats that each server last started with, and the reloads of its last process. */
   readonly #startIntervalsUs: number[] = [];
   readonly #reloads: { readonly sent: SentRequest; readonly intervalUs: number }[][] = [];
@@ -110,7 +108,6 @@ export class Environment {
         this.#lives[server.index] = { epoch: server.epoch(), isPaused, isWaiting, sinceUs: nowUs };
       }
       this.#acquaintancesOf(server);
-      if (server.processor?.isSlowed() === true) this.#slowedUs[server.index] = nowUs;
     }
   }
 
@@ -162,11 +159,6 @@ export class Environment {
   /** How long the server has been running, paused or off. */
   unchangedUs(server: SimProcess): number {
     return this.nowUs - (this.#lives[server.index]?.sinceUs ?? this.nowUs);
-  }
-
-  /** How long the server has been able to hear its agents. One that is slowed may stand still like a paused one. */
-  listenedUs(server: SimProcess): number {
-    return Math.min(this.unchangedUs(server), this.nowUs - (this.#slowedUs[server.index] ?? 0));
   }
 
   clocksSteadyUs(): number {

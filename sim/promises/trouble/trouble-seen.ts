@@ -87,7 +87,6 @@ export class TroubleSeen implements Judge {
     this.#damage.onInput(server, input);
     this.#disks.onInput(server, input, effects, nowUs);
     this.#pair.onInput(server, input, effects, nowUs);
-    this.#machines?.onInput(server, input, effects, nowUs);
   }
 
   onAgent(envoy: SimEnvoy, _act: AgentAct, message?: AgentRequest | AgentReply): void {
@@ -97,7 +96,6 @@ export class TroubleSeen implements Judge {
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
     this.#failed.onBoltReply(envoy, by, request, reply);
     this.#refusals.onBoltReply(envoy.id, by, request, reply, this.#scene.world.loop.nowUs);
-    this.#machines?.onBoltReply(envoy.id, by, request, reply, this.#scene.world.loop.nowUs);
   }
 
   check(): void {

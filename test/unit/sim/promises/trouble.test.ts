@@ -108,11 +108,6 @@ test.each<[string, string[], (run: ScenarioRun) => void]>([
     showingBolts(() => ({ skewMs: 0 })),
   ],
   [
-    "counts 2 machines as online; at most 1 are",
-    ["at: 20s, fault: agent-crash, envoys: web1.b1.example.com"],
-    showingBolts(({ counters }) => ({ counters: { ...counters, offline: 0 } })),
-  ],
-  [
     "a write has failed, and the check disk is ok",
     ["at: 20s, fault: disk-full, bolt: b1, until: 60s", "at: 21s, do: publish, on: b1, says: one"],
     showing((status) => ({ ...status, storeFailed: null })),
