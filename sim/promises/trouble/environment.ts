@@ -40,8 +40,6 @@ export class Environment {
   readonly #reloads: { readonly sent: SentRequest; readonly intervalUs: number }[][] = [];
   readonly #acquaintances: Acquaintances[] = [];
   readonly #faults = new Set<Fault["fault"]>();
-
-  readonly #startVersions = new Map<SimProcess, string>();
   #clocksChangedUs = 0;
   #delayUs: number;
   #heartbeatUs: number | null = null;
@@ -82,12 +80,6 @@ export class Environment {
 
   onStart(server: SimProcess, intervalUs: number): void {
     this.#startIntervalsUs[server.index] = intervalUs;
-    this.#startVersions.set(server, server.config.softwareVersion);
-  }
-
-  /** The version that a server runs. One that was suspended when it got another has not been restarted. */
-  versionOf(server: SimProcess): string {
-    return this.#startVersions.get(server) ?? server.config.softwareVersion;
   }
 
   onReload(sent: SentRequest, intervalUs: number): void {
