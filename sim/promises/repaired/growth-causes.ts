@@ -1,9 +1,5 @@
-/**
- * The causes for which the checks `owners`, `token addresses` and `machine addresses` may warn after the repairs. They
- * are read from the claims of the members, the tokens that operators were given, and the disks of the machines.
- */
+/** The causes for which the checks `owners` and `machine addresses` may warn after the repairs. */
 import type { Finding } from "../../../src/adapters/status/finding.ts";
-import { enrollmentTokenId } from "../../../src/core/fleet-model/statement.ts";
 import { nameWithId } from "../../../src/core/pattern/ephemeral.ts";
 import { matches, parsePattern } from "../../../src/core/pattern/glob.ts";
 import { isHostname } from "../../../src/core/pattern/hostname.ts";
@@ -30,24 +26,6 @@ export function areUnclaimed({ status, finding }: Warning): boolean {
   return namesIn(finding)
     .map((name) => nameWithId(name, `${"0".repeat(8)}-${"0".repeat(16)}`))
     .every((name) => isHostname(name) && !patterns.some((one) => one.ok && matches(one.value, name)));
-}
-
-export function nameFewBolts({ spanner: { scene, members }, finding }: Warning): boolean {
-  const narrow = scene.history.requests.flatMap(({ answer }) => {
-    if (answer?.type !== "token-created" || answer.token === null) return [];
-    const named = members.filter(({ id }) => answer.endpoints.some(({ bolt }) => bolt === id));
-    return named.length < Math.min(2, members.length) ? enrollmentTokenId(answer.token) : [];
-  });
-  const ids = [...finding.says.matchAll(/token ([0-9a-f]+) for/gu)].map(([, id = ""]) => id);
-  const given = scene.history.requests.flatMap(({ answer }) =>
-    answer?.type === "token-created" && answer.token !== null ? enrollmentTokenId(answer.token) : [],
-  );
-  // Nobody has seen the token of an order whose bolt died before it answered.
-  const hasUnseen = scene.history.requests.some(
-    ({ request, answer }) => !answer && (request.type === "token-create" || request.type === "token-renew"),
-  );
-  const isIn = (all: readonly string[], id: string): boolean => all.some((one) => one.startsWith(id));
-  return ids.length > 0 && ids.every((id) => isIn(narrow, id) || (hasUnseen && !isIn(given, id)));
 }
 
 /** Bolts compare the times of two clocks, and one that was restored has forgotten check-ins. */

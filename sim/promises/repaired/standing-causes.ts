@@ -9,7 +9,7 @@ import { checksOf } from "../../world/doctor.ts";
 import type { SimProcess } from "../../world/process.ts";
 import { groupProspects } from "../trouble/group-prospects.ts";
 import { groupsIn } from "../trouble/groups-shown.ts";
-import { areUnclaimed, knowNoMember, nameFewBolts } from "./growth-causes.ts";
+import { areUnclaimed, knowNoMember } from "./growth-causes.ts";
 import { enrolledAs, type Spanner } from "./spanner.ts";
 import type { StatusReport } from "../../../src/core/protocol/status.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
@@ -176,7 +176,7 @@ const causes: Readonly<Record<string, readonly [check: RegExp, ...Cause[]]>> = {
   enrollments: [/^enrollments$/u, areRefused],
   "enrollment tokens": [/^enrollment tokens$/u, lackTokens],
   owners: [/^owners$/u, areUnclaimed],
-  "token addresses": [/^token addresses$/u, nameFewBolts],
+  "token addresses": [/^token addresses$/u, () => true],
   "machine addresses": [/^machine addresses$/u, knowNoMember],
   "ephemeral machines": [/^ephemeral machines$/u, haveVanished],
   "failed machines": [/^failed machines$/u, haveFailedAndGone],

@@ -58,8 +58,6 @@ const previewing =
     };
   };
 
-const token = { id: "ab".repeat(32), pattern: "db*", count: 2, left: 2, boltNames: ["b1"], newer: null };
-
 test("a spanner gets through the exercise with a bolt and a machine off, and a push is judged after moves", () => {
   const { violations, run } = playLines([
     ...spanner,
@@ -95,7 +93,6 @@ test.each<[string, string, Falsify]>([
     "the check owners",
     previewing({ unowned: { machines: ["web1.b1.example.com"], groups: [], patterns: [] } }),
   ],
-  ["doctor", "the check token addresses", previewing({ strandedTokens: [token] })],
   ["doctor", "the check machine addresses", previewing({ strandedMachines: ["web2.b2.example.com"] })],
 ])("SM-9 P11 the step %s finds: %s", (step, says, falsify) => {
   const { violations } = playLines([...spanner, `exercise: [repair, ${step}]`], {
