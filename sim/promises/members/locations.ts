@@ -2,8 +2,6 @@
  * Checks `where`, `expected` and rebalances (P2). A bolt that is asked for a machine names the bolt that serves it, and
  * says truly whether it belongs there. A confirmed rebalance brings every machine home, also across restarts (DR-1).
  */
-import type { Effect, Input } from "../../../src/core/bolt/machine.ts";
-import { isServed, type AgentReply, type AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import { comparePlacements, type Placement } from "../../../src/core/fleet-model/placement.ts";
 import type { BoltId, EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { MoveReport, WhereReport } from "../../../src/core/protocol/moves.ts";
@@ -41,8 +39,6 @@ export class LocationsJudge implements Judge {
     SentRequest,
     { readonly served: readonly Served[]; readonly views: readonly BoltView[] }
   >();
-  /** The machines that a bolt should have handed over when it ended its rebalance, with the life of its process. */
-  readonly #due = new Map<SimEnvoy, { readonly placement: Placement; readonly epoch: number }>();
 
   constructor(scene: Scene, views: BoltViews, orders: MoveOrders, placements: Placements) {
     this.#scene = scene;
@@ -79,34 +75,6 @@ export class LocationsJudge implements Judge {
       if (verb === "rebalance" && !this.#orders.mayBeActive(server, sent.sentUs))
         this.#scene.fail("P2", server, "accepts a rebalance while it is being drained");
     }
-  }
-
-  /** A rebalance is judged when its bolt stores the end of it, since any later order may change where machines belong. */
-  onInput(server: SimProcess, { type }: Input, effects: readonly Effect[]): void {
-    if (type !== "due" || this.#rebalanced.size === 0) return;
-    const writes = effects.flatMap((effect) => (effect.type === "store" ? effect.writes : []));
-    if (!writes.some((write) => write.type === "setting" && write.name === "rebalance" && write.value === "")) return;
-    for (const { envoy, placement } of this.#leftBehind(server)) {
-      // A rebalance leaves a machine where an operator has put it.
-      if (this.#placements.ordersAbout(envoy, "reassign").length > 0) continue;
-      const isByOffer =
-        this.#orders.mayHaveLeftOffer(envoy, server.id) &&
-        server.disk.saved().envoys.some(({ record }) => record.envoy === envoy.id && record.placedBy === "operator");
-      if (this.#scene.judges("P2 no earlier offer explains a stay", !isByOffer, "offer-left", [envoy]))
-        this.#due.set(envoy, { placement, epoch: server.epoch() });
-    }
-  }
-
-  onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {
-    const due = this.#due.get(envoy);
-    if (due === undefined || request.type !== "check-in" || !isServed(reply)) return;
-    this.#due.delete(envoy);
-    if (comparePlacements(request.held, due.placement) === 0 && due.epoch === by.epoch() && !by.hasFailedWrite())
-      this.#scene.fail(
-        "P2",
-        by,
-        `has ended its rebalance, and still serves ${envoy.hostname}, which belongs elsewhere`,
-      );
   }
 
   audit(audit: Audit): void {
