@@ -221,7 +221,7 @@ export class PairCheck implements Oracle {
 
   #compare({ state, at }: { readonly state: StoredState; readonly at: Commit }, holder: SimProcess): void {
     // What has rotted cannot be read.
-    if (state.isDamaged) return;
+    if (!this.#stage.judges("I14 a copy can be read", !state.isDamaged)) return;
     const [table] = differingTables(state, at);
     const text = `its copy of ${this.primary.name} differs at position ${at.position.number}, in ${table}`;
     if (table !== undefined) this.#stage.fail("I14", holder, text);

@@ -32,7 +32,7 @@ export class Inquiries implements Oracle {
 
   check(): void {
     const { judges, world } = this.#stage;
-    if (!hasOnlyGossip(world)) return;
+    if (!judges("I19 a small spanner has no machines", hasOnlyGossip(world))) return;
     const { processes, calm, streams } = world;
     const { nowUs } = world.loop;
     for (const asker of processes) {

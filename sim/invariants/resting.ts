@@ -65,7 +65,7 @@ export class Resting implements Oracle {
 
   check(): void {
     const { judges, world } = this.#stage;
-    if (!hasOnlyGossip(world)) return;
+    if (!judges("I19 a small spanner has no machines", hasOnlyGossip(world))) return;
     const { loop, calm, processes } = world;
     const members = processes.filter((one) => one.bolt()?.phase === "member");
     const state = members.flatMap((one) => [one.config, one.bolt()?.roster.digest()]);

@@ -77,7 +77,7 @@ export class Spreading implements Oracle {
     for (const item of input.signed) {
       const size = by.bolt()?.roster.size() ?? Infinity;
       if (item.type !== "row" || item.row.message.origin !== by.id || size > rowsMax) continue;
-      if (world.loop.nowUs < this.#misledUntilUs) continue;
+      if (!this.#stage.judges("I19 no replay misleads a bolt", world.loop.nowUs >= this.#misledUntilUs)) continue;
       const peers = world.processes.filter((peer) => {
         const roster = peer.bolt()?.roster;
         const isLinked = world.streams.linkedForUs(by, peer.id) >= calmBeforeUs && world.streams.isLinked(peer, by.id);
@@ -96,7 +96,7 @@ export class Spreading implements Oracle {
   /** Judges the rows whose time is over. */
   check(): void {
     const { judges, world } = this.#stage;
-    if (this.#written.length === 0 || !isSmall(world)) return;
+    if (this.#written.length === 0 || !judges("I19 a spanner is small", isSmall(world))) return;
     const { nowUs } = world.loop;
     const calmUs = world.calm.clearForUs("links");
     const due = this.#written.filter(({ atUs }) => atUs + spreadsWithinUs <= nowUs);

@@ -106,7 +106,8 @@ export class Licenses {
   audit(audit: Audit): void {
     for (const bound of this.#bounds) this.#judgeBound(bound);
     const { scene, applicants } = this.#truth;
-    if (this.#seats === null || audit.members.length === 0 || audit.members.length > 20) return;
+    if (this.#seats === null || audit.members.length === 0) return;
+    if (!scene.judges("P6 at most 20 bolts count seats", audit.members.length <= 20)) return;
     const reports = new Map<SimProcess, LicenseReport>();
     for (const server of audit.members) {
       const askedUs = scene.world.loop.nowUs;
@@ -157,7 +158,8 @@ export class Licenses {
     for (const other of this.#heardBy(server, scene.world.loop.nowUs)) {
       const own = reports.get(other)?.bolts.find(({ bolt }) => bolt === other.id);
       const shown = bolts.find(({ bolt }) => bolt === other.id);
-      if (own === undefined || this.#mayBeHostile(server)) continue;
+      if (own === undefined) continue;
+      if (!this.#truth.scene.judges("P6 a bolt has checked its license", !this.#mayBeHostile(server))) continue;
       // On the free tier a server has no authority by which to check a license.
       const isUnchecked = expiresMs === null || this.#isHostile(other);
       const limits = isUnchecked

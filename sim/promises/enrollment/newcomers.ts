@@ -14,11 +14,12 @@ export function auditNewcomers({ scene, applicants }: GroundTruth, { members, qu
   const isWhole = members.every((one) =>
     one.status()?.bolts.every(({ id }) => members.some((other) => other.id === id)),
   );
-  if (!isWhole) return;
+  if (!scene.judges("P6 all members run", isWhole)) return;
   for (const { envoy, key } of applicants.all()) {
     const last = key.lastAnswer;
     const { endpoints, token } = envoy.enrollment;
-    if (envoy.saved !== null || !envoy.isHealthy() || envoy.lostAnswerType !== null) continue;
+    const canHear = envoy.isHealthy() && envoy.lostAnswerType === null;
+    if (envoy.saved !== null || !scene.judges("P6 a newcomer can hear its answer", canHear)) continue;
     if (envoy.bannedUs < Infinity) continue;
     // The reply is for a hostname that it no longer asks for, if its disk was restored to before its enrollment.
     if (last?.reply.type === "enrolled" && last.reply.assignment.message.hostname !== last.request.hostname) continue;

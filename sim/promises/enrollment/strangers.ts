@@ -63,7 +63,8 @@ export class Strangers {
   audit({ members, quietUs }: Audit): void {
     const { scene, applicants } = this.#truth;
     // The agent asks one bolt of its list in each interval.
-    if (members.length === 0 || quietUs < 2 * (scene.world.processes.length + 1) * scene.scenario.bolts.checkin) return;
+    const hadTime = quietUs >= 2 * (scene.world.processes.length + 1) * scene.scenario.bolts.checkin;
+    if (members.length === 0 || !scene.judges("P2 an admitted machine had time to ask", hadTime)) return;
     for (const [machine, { to, sentUs }] of this.#admitted) {
       const { envoy } = machine;
       if (!envoy.isUnconfirmed || !envoy.isHealthy() || applicants.takeOutsOf(machine).length > 0) continue;

@@ -67,7 +67,8 @@ export class GivingWay implements Judge {
     const [full, ...others] = world.processes.filter((one) => this.#groupAt(one, envoy).length > 0);
     if (full === undefined || others.length > 0 || this.#groupAt(full, envoy).length !== count) return;
     // The disk already lacks the machine that has given way for this very refusal.
-    if (world.loop.nowUs - (this.#inVainUs.get(full) ?? -Infinity) < passOnUs) return;
+    const isRested = world.loop.nowUs - (this.#inVainUs.get(full) ?? -Infinity) >= passOnUs;
+    if (!this.#scene.judges("P6 no machine has just given way", isRested)) return;
     const [dead] = full.license()?.stage === "blocked" || by.isResuming ? [] : this.#deadAt(full, envoy);
     if (dead !== undefined)
       this.#scene.fail("P6", full, `keeps ${envoy.hostname} out for ${dead.envoy.hostname}, which is long dead`);

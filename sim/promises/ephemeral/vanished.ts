@@ -65,7 +65,7 @@ export function vanishedJudge(scene: Scene): Judge {
         const byToken = new Map<string, Visit[]>();
         for (const visit of visits) append(byToken, visit.envoy.enrollment.token.message.pattern, visit);
         const [{ says } = { says: "" }] = ephemeralFindings(server.ephemeralReport());
-        if (says.includes("other tokens")) continue;
+        if (!scene.judges("P10 a warning names all its tokens", !says.includes("other tokens"))) continue;
         for (const [pattern, all] of byToken) judge(server, pattern, all, says.includes(pattern));
       }
     },

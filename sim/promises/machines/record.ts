@@ -11,12 +11,12 @@ import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/age
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import type { PeerRequest } from "../../../src/core/protocol/peer.ts";
-import type { Scenario, ScenarioEvent } from "../../scenario/grammar.ts";
+import type { ScenarioEvent } from "../../scenario/grammar.ts";
 import type { AgentAct } from "../../world/context.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SimWorld } from "../../world/world.ts";
-import type { Oracle, SentRequest } from "../../invariants/oracle.ts";
+import type { Oracle, SentRequest, Stage } from "../../invariants/oracle.ts";
 import { isDryRun } from "../history.ts";
 import { isMatch } from "../policy/catalog-twin.ts";
 import { KeyHistory } from "./key-history.ts";
@@ -41,6 +41,7 @@ export class MachineRecord implements Oracle {
   readonly failed = new Set<EnvoyId>();
   readonly ephemeral: MachineHistory[] = [];
   readonly #world: SimWorld;
+  readonly #judges: Stage["judges"];
   readonly #checkinUs: number;
   readonly #machines = new Map<SimEnvoy, MachineHistory>();
   /** By the hostname with which they began. */
@@ -48,7 +49,8 @@ export class MachineRecord implements Oracle {
   readonly #unfollowed = new Set<SimEnvoy>();
   #runs = 0;
 
-  constructor(world: SimWorld, scenario: Scenario) {
+  constructor({ world, scenario, judges }: Stage) {
+    this.#judges = judges;
     this.#world = world;
     this.#checkinUs = scenario.bolts.checkin;
   }
@@ -90,12 +92,12 @@ export class MachineRecord implements Oracle {
   }
 
   hasAllMachines(): boolean {
-    return this.#unfollowed.size === 0;
+    return this.#judges("any: all machines are followed", this.#unfollowed.size === 0);
   }
 
   /** Whether `made` has every run of the known keys. */
   hasAllRuns(): boolean {
-    return this.#runs < keptRunsMax;
+    return this.#judges("P4 all runs are on record", this.#runs < keptRunsMax);
   }
 
   /** Whether every machine is followed, and bolts know each as what it is. */

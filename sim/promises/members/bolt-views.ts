@@ -6,6 +6,7 @@ import type { BoltId } from "../../../src/core/kernel/id.ts";
 import type { BoltReport, StatusReport } from "../../../src/core/protocol/status.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { SimWorld } from "../../world/world.ts";
+import type { Stage } from "../../invariants/oracle.ts";
 import { MemberList } from "./member-list.ts";
 
 export interface BoltView {
@@ -20,17 +21,19 @@ export interface BoltView {
 const largest = { servers: 40, envoys: 5_000, rows: 600 };
 
 export class BoltViews {
-  readonly #world: SimWorld;
+  readonly #stage: Stage;
   /** By what a status shows of the rows. */
   readonly #lists = new Map<string, MemberList | null>();
   readonly #last = new Map<SimProcess, BoltView & { readonly epoch: number }>();
 
-  constructor(world: SimWorld) {
-    this.#world = world;
+  constructor(stage: Stage) {
+    this.#stage = stage;
   }
 
   isSmallWorld(): boolean {
-    return this.#world.processes.length <= largest.servers && this.#world.envoys.length <= largest.envoys;
+    const { processes, envoys } = this.#stage.world;
+    const isSmall = processes.length <= largest.servers && envoys.length <= largest.envoys;
+    return this.#stage.judges("any: the judges of membership follow a run", isSmall);
   }
 
   /** Null for a server that is down or in no spanner, or has rows on their way to its disk. */
@@ -48,14 +51,14 @@ export class BoltViews {
     if (list === null) return null;
     const last = this.#last.get(server);
     const epoch = server.epoch();
-    const sinceUs = last?.list === list && last.epoch === epoch ? last.sinceUs : this.#world.loop.nowUs;
+    const sinceUs = last?.list === list && last.epoch === epoch ? last.sinceUs : this.#stage.world.loop.nowUs;
     const view = { server, status, list, sinceUs, epoch };
     this.#last.set(server, view);
     return view;
   }
 
   ofAll(): BoltView[] {
-    return this.isSmallWorld() ? this.#world.processes.flatMap((server) => this.of(server) ?? []) : [];
+    return this.isSmallWorld() ? this.#stage.world.processes.flatMap((server) => this.of(server) ?? []) : [];
   }
 
   /** All member lists that were seen in this run. */

@@ -82,7 +82,8 @@ export class DrainsJudge implements Judge {
       this.#judgeState(server, report, fromUs);
       this.#judgeCounts(server, report, held);
       const { tier2Us, checkinUs, tier1Us } = server.config;
-      if (quietUs < Math.max(2 * tier2Us, 4 * (checkinUs + tier1Us), 120_000_000)) continue;
+      const hadTime = quietUs >= Math.max(2 * tier2Us, 4 * (checkinUs + tier1Us), 120_000_000);
+      if (!this.#scene.judges("P2 a drain had time to end", hadTime)) continue;
       const isMarked = reportOf({ status: server.status() ?? { bolts: [] } }, server.id)?.marks.includes("draining");
       if (isMarked === (report.state === "active") && server.status()?.storeFailed === null)
         this.#scene.fail("P2", server, `is ${report.state}, and its status says otherwise`);
@@ -105,8 +106,8 @@ export class DrainsJudge implements Judge {
   ): void {
     const { history, world } = this.#scene;
     // Of two servers with one key, each knows only its own machines.
-    if (!this.#views.isSmallWorld() || world.processes.some((other) => other !== server && other.id === server.id))
-      return;
+    const isAlone = !world.processes.some((other) => other !== server && other.id === server.id);
+    if (!this.#views.isSmallWorld() || !this.#scene.judges("P7 a drained bolt has no twin", isAlone)) return;
     const counted = state === "drained" ? 0 : left + underway - unawaited;
     if (held.size <= counted) return;
     // Nobody waits for an ephemeral machine that is offline.
@@ -172,7 +173,8 @@ export class DrainsJudge implements Judge {
   #judgeProgress(server: SimProcess, { left, underway, unawaited = 0, stragglers }: MoveReport, quietUs: number): void {
     const view = this.#views.of(server);
     const drains = this.#orders.drains(server, this.#scene.world.loop.nowUs);
-    if (view === null || drains.some(({ perS }) => (left + underway) * 4_000_000 > perS * quietUs)) return;
+    const isFast = !drains.some(({ perS }) => (left + underway) * 4_000_000 > perS * quietUs);
+    if (view === null || !this.#scene.judges("P2 the rate of a drain lets it end", isFast)) return;
     if (stragglers.length < Math.min(left + underway - unawaited, 100))
       this.#scene.fail("P2", server, "does not go on with its drain, and does not say why");
     const targets = server.config.policyAccept === null ? targetsOf(view) : [];
@@ -181,7 +183,8 @@ export class DrainsJudge implements Judge {
       const envoy = this.#scene.world.envoys.find((one) => one.id === id);
       if (why === "NO_TARGET" && hasTarget)
         this.#scene.fail("P2", server, `finds no target for ${hostname}, and there is one`);
-      if (envoy === undefined || !this.#placements.isSettled(envoy)) continue;
+      if (envoy === undefined || !this.#scene.judges("P2 a straggler checks in", this.#placements.isSettled(envoy)))
+        continue;
       const isHere = envoy.placement()?.owner === server.id;
       if (isHere && hasTarget && targets.every((to) => isPretext(this.#scene, view, to, why)))
         this.#scene.fail("P2", server, `does not drain ${hostname} because of ${why}, which is not true`);

@@ -13,7 +13,7 @@ import { BoltViews } from "./bolt-views.ts";
 import { WaitsJudge } from "./waits.ts";
 
 export function memberJudges(scene: Scene): Judge[] {
-  const views = new BoltViews(scene.world);
+  const views = new BoltViews(scene);
   const orders = new MoveOrders(scene, views);
   const placements = new Placements(scene);
   return [

@@ -119,7 +119,8 @@ export class MovesJudge implements Judge {
       const its = this.#steadySince(twin, madeUs);
       return its === null || dueBy(its) === owner;
     };
-    if (this.#scene.world.processes.some(mayHaveEnrolled)) return;
+    if (!this.#scene.judges("P8 no bolt's view explains an owner", !this.#scene.world.processes.some(mayHaveEnrolled)))
+      return;
     this.#scene.fail(
       "P8",
       server,

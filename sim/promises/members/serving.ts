@@ -38,13 +38,16 @@ export function servingJudge(scene: Scene, views: BoltViews, placements: Placeme
     audit({ members, quietUs }) {
       for (const server of views.isSmallWorld() ? members : []) {
         // A list of a restored bolt, or of another one, may rank above those that this bolt signs.
-        if (quietUs < 4 * server.config.checkinUs + 90_000_000 || mayHaveForgotten(scene, server, 0)) continue;
+        const hadTime = quietUs >= 4 * server.config.checkinUs + 90_000_000 && !mayHaveForgotten(scene, server, 0);
+        if (!scene.judges("P2 a fallback list had time to spread", hadTime)) continue;
         const view = views.of(server);
-        if (view === null || view.status.storeFailed !== null) continue;
+        if (view === null || !scene.judges("P2 a bolt can store a fallback list", view.status.storeFailed === null))
+          continue;
         for (const envoy of scene.world.envoys) {
           const list = envoy.saved?.fallback?.message;
           const isOwn = list?.issuer === server.id && list.genesis === view.status.genesis;
-          if (!isOwn || envoy.placement()?.owner !== server.id || !placements.isSettled(envoy)) continue;
+          if (!isOwn || envoy.placement()?.owner !== server.id) continue;
+          if (!scene.judges("P2 a machine with a fallback list checks in", placements.isSettled(envoy))) continue;
           const wrong = wrongInFallback(view, list.endpoints);
           if (wrong !== null) scene.fail("P2", server, `has left ${envoy.hostname} with a fallback list ${wrong}`);
         }

@@ -53,7 +53,7 @@ export class WaitsJudge implements Judge {
     const last = this.#waiting.get(envoy);
     if (last?.type === type) this.#waiting.delete(envoy);
     // I22 judges a bolt that can be overloaded.
-    if (reply.type !== "wait" || by.processor !== null) return;
+    if (reply.type !== "wait" || !this.#scene.judges("P2 a bolt cannot be overloaded", by.processor === null)) return;
     const scene = this.#scene;
     const { calm, loop } = scene.world;
     const { code } = reply.refusal;

@@ -45,7 +45,7 @@ export class HeldAgents implements Judge {
     const isCopy = act === "starts" && !this.#known.has(envoy);
     if (act === "is restored" || isCopy) this.#unjudged.add(envoy);
     const known = this.#of(envoy);
-    if (this.#unjudged.has(envoy)) return;
+    if (!this.#scene.judges("P3 a held machine has its own disk", !this.#unjudged.has(envoy))) return;
     const { nowUs } = this.#scene.world.loop;
     const fail = (text: string): void => this.#scene.fail("P3", null, `${envoy.hostname} ${text}`, "safety");
     if (act === "applies" && nowUs < endOf(known) - slackUs) fail("begins a run while it is held");

@@ -34,7 +34,7 @@ export class FrozenNewcomers {
     const contents = trees.map((tree) =>
       tree === null ? null : (this.#publications.contentOf(tree ?? null) ?? undefined),
     );
-    if (contents.includes(undefined)) return;
+    if (!this.#scene.judges("P3 the frozen versions are known", !contents.includes(undefined))) return;
     const catalogs = contents.map((content) => fingerprintFor(content ?? null, hostname) ?? "");
     if (reply.type === "policy") {
       this.#waiting.delete(envoy);

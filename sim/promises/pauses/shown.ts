@@ -48,7 +48,8 @@ export function pausesShownJudge(scene: Scene, orders: Orders, ownHolds: OwnHold
 
   return {
     audit(audit) {
-      if (spareUs(audit) < quietIntervals * scene.scenario.bolts.checkin) return;
+      const hadTime = spareUs(audit) >= quietIntervals * scene.scenario.bolts.checkin;
+      if (!scene.judges("P10 a freeze had time to show", hadTime)) return;
       for (const server of audit.running.slice(0, askedMax)) {
         const answer = audit.ask(server, { type: "pauses" });
         if (answer?.type !== "pauses") continue;

@@ -56,7 +56,8 @@ export class Answers implements Judge {
   onRequest(sent: SentRequest): void {
     const { request, to } = sent;
     const isCompared = ["config-publish", "config-rollback", "config-status"].includes(request.type);
-    if (!isCompared || !this.#publications.isSettled(sent)) return;
+    if (!isCompared || !this.#scene.judges("P2 an order meets a settled policy", this.#publications.isSettled(sent)))
+      return;
     const machines = this.#scene.world.envoys.length;
     this.#settled.set(sent, { machines, wereAllServed: this.#areAllServed(to), rollout: to.status()?.rollout ?? null });
   }
@@ -73,7 +74,8 @@ export class Answers implements Judge {
    */
   audit(audit: Audit): void {
     const publications = this.#publications;
-    if (spareUs(audit) < 0 || publications.all.length === 0) return;
+    if (publications.all.length === 0 || !this.#scene.judges("P2 a history had time to spread", spareUs(audit) >= 0))
+      return;
     const { history, world } = this.#scene;
     const hasAllFiles = !hasSteps(history, "lose-files");
     for (const server of audit.members.slice(0, 3)) {
@@ -81,7 +83,8 @@ export class Answers implements Judge {
       const answer = audit.ask(server, { type: "config-history" });
       const versions = answer?.type === "policy-history" ? answer.versions : [];
       const served = server.status()?.policy ?? null;
-      if (!served?.row || !isWhole || server.config.policyAccept !== null || publications.hasAuthors()) continue;
+      const isPlain = isWhole && server.config.policyAccept === null && !publications.hasAuthors();
+      if (!served?.row || !this.#scene.judges("P2 a history is whole", isPlain)) continue;
       const fail = (text: string): void => this.#scene.fail("P2", server, `its history ${text}`, "records");
       // I17 judges whether the live version may be missing.
       const live = versions.find(({ isLive }) => isLive);

@@ -219,10 +219,12 @@ export class Applied implements Judge {
     const had = publications.behind(from.served);
     const gets = publications.behind(to.served);
     if (!publications.replace(had, gets) || to.isOrdered) return;
-    if (had.some((one) => publications.mayBeVoid(one) || !acceptsFrom(to.by, one.sent.to))) return;
+    const counts = !had.some((one) => publications.mayBeVoid(one) || !acceptsFrom(to.by, one.sent.to));
+    if (!this.#scene.judges("P3 a version that was left still counts", counts)) return;
     const { rewinds, requests } = this.#scene.history;
     if (from.spanner !== to.spanner) {
-      if (requests.some(({ request }) => request.type === "restore-accept" && !request.dryRun)) return;
+      const isKept = !requests.some(({ request }) => request.type === "restore-accept" && !request.dryRun);
+      if (!this.#scene.judges("P3 no loss was accepted", isKept)) return;
       const knownUs = this.#scene.machines.of(envoy)?.firstPolicyUs ?? Infinity;
       const isOfSpanner = from.served.row !== null || from.isCarried === true;
       const mayNotKnow = rewinds.some(({ isTold, toUs }) => isTold !== true || toUs <= knownUs || isOfSpanner);
@@ -254,7 +256,8 @@ export class Applied implements Judge {
     if (served === undefined || placement?.owner !== by.id || placement !== envoy.placement()) return;
     if (fence !== placement.fence || generation !== placement.generation + 1) return;
     const target = world.byId(owner);
-    if (target === undefined || served.row === null || history.hasRewoundSince(atUs, [by, target])) return;
+    if (target === undefined || served.row === null) return;
+    if (!this.#scene.judges("P2 no restore follows a move", !history.hasRewoundSince(atUs, [by, target]))) return;
     const had = publications.behind(served);
     const isOlder = (one: SimProcess): boolean => {
       const there = one.outline()?.policy ?? null;
@@ -293,7 +296,9 @@ export class Applied implements Judge {
     const kept = this.#publications.keptAt(server) ?? [this.#publications.contentOf(served.tree)];
     const isOn = (one: Policy | null): boolean => one === null || fingerprintFor(one, hostname) === machine.fingerprint;
     const [content = null] = [...kept.filter(isOn), ...kept];
-    if (mayRefuse(authorsOf(this.#scene.world), envoy, content) || isOwnTakeBack(envoy, machine.fingerprint)) return;
+    const accepts =
+      !mayRefuse(authorsOf(this.#scene.world), envoy, content) && !isOwnTakeBack(envoy, machine.fingerprint);
+    if (!this.#scene.judges("P3 a machine accepts its version", accepts)) return;
     const whyLacking = (resource: Resource): LimitationId | undefined => {
       if (this.#ahead.mayKeep(envoy, server, audit)) return "machine-ahead";
       if ("source" in resource && resource.source && this.#isLost(resource.source.digest, server, audit))

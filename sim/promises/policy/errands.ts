@@ -207,8 +207,10 @@ export class Errands implements Judge {
     const { world, history } = this.#scene;
     const standby = world.byId(server.status()?.standbys?.[server.id] ?? server.id);
     const mayDiffer = hasSteps(history, "set-sync", "lose-files", "repair");
-    if (server.config.peers?.sync !== "one" || standby === undefined || mayDiffer) return;
-    if (history.hasRewoundSince(sentUs, [server, standby])) return;
+    if (server.config.peers?.sync !== "one" || standby === undefined) return;
+    if (!this.#scene.judges("P2 a standby has kept its files", !mayDiffer)) return;
+    if (!this.#scene.judges("P2 no restore follows a publish", !history.hasRewoundSince(sentUs, [server, standby])))
+      return;
     const content = this.#publications.contentOf(tree);
     const lacked = content && filesOf(content).find(({ digest }) => !standby.disk.files.held.has(digest));
     if (lacked) this.#scene.fail("P2", server, `confirms a publish while its standby lacks ${lacked.path}`);

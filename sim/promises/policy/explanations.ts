@@ -65,7 +65,7 @@ export class Explanations implements Judge {
     const { before } = changes;
     const olds =
       before === null ? [null] : [...publications.treesNumbered(before)].map((one) => publications.contentOf(one));
-    if (before !== null && olds.includes(null)) return;
+    if (!this.#scene.judges("P2 an earlier version is known", !(before !== null && olds.includes(null)))) return;
     const faults = olds.map((old) => whyChangesWrong(changes, old, content, hostname));
     if (!faults.includes(null)) fail(faults[0] ?? null);
   }

@@ -45,14 +45,16 @@ export class Folders implements Judge {
     // With `--staged`, the bolt adds a plan to the folder.
     if (tree === served.tree || (answer.type === "published" && answer.tree === served.tree)) return;
     const [live, other] = publications.behind(served);
-    if (live === undefined || other !== undefined) return;
+    if (!this.#scene.judges("P2 the live version is known", live !== undefined && other === undefined)) return;
     const withdrawn = this.#withdrawnBy(live, others, to).find((one) => this.#saysOf(one.tree) === this.#saysOf(tree));
     if (withdrawn !== undefined && !isHeldBack)
       this.#scene.fail("P2", to, `publishes again what a rollback has withdrawn, ${described([withdrawn])}`, "safety");
     // The folder may also be the same as a version that is on its way to this bolt, or a rollback may be.
     const mayCome = others.filter((one) => !live.follows.has(one));
-    if (mayCome.some((one) => one.tree === tree || one.answer === null || one.answer.rollback !== undefined)) return;
-    if (served.row === null || publications.mayBeCut(live) || this.#hasTakenCopyBack(to)) return;
+    const isOne = !mayCome.some((one) => one.tree === tree || one.answer === null || one.answer.rollback !== undefined);
+    if (!this.#scene.judges("P2 no version like the folder is on its way", isOne)) return;
+    const counts = !publications.mayBeCut(live) && !this.#hasTakenCopyBack(to);
+    if (served.row === null || !this.#scene.judges("P2 a folder's base still counts", counts)) return;
     const folder = this.#scene.history.hasRewoundSince(0, [to]) ? "a restored folder" : "a folder";
     const isOld = this.#lastFilledUs(to, sent) < live.sent.sentUs;
     if (this.#scene.judges(`P2 ${folder} undoes no version that it lacks`, isOld) && !isHeldBack)

@@ -42,9 +42,11 @@ export class KeptVersions implements Judge {
   audit(audit: Audit): void {
     const { history } = this.#scene;
     const publications = this.#publications;
-    if (this.#served.size === 0 || spareUs(audit) < 0 || hasSteps(history, "lose-files")) return;
+    const hasFiles = spareUs(audit) >= 0 && !hasSteps(history, "lose-files");
+    if (this.#served.size === 0 || !this.#scene.judges("P2 kept versions have their files", hasFiles)) return;
     // A cut shortens the history, so that versions which were rightly dropped are among the newest again.
-    if (publications.all.some((one) => publications.mayBeCut(one))) return;
+    const isUncut = !publications.all.some((one) => publications.mayBeCut(one));
+    if (!this.#scene.judges("P2 no cut shortens a history", isUncut)) return;
     for (const server of audit.running) {
       const served = this.#served.get(server);
       const listed = served && audit.ask(server, { type: "config-history" });

@@ -64,7 +64,7 @@ export class LastWord implements Judge {
   }
 
   audit(audit: Audit): void {
-    if (spareUs(audit) < 0) return;
+    if (!this.#scene.judges("P3 the last version had time to spread", spareUs(audit) >= 0)) return;
     const firsts = new Map<string | null, SimProcess>();
     for (const server of audit.running.slice(0, watchedMax)) {
       const status = server.status();
@@ -72,7 +72,8 @@ export class LastWord implements Judge {
       const peers = status.phase === "member" ? peersOf(server, audit) : [];
       this.#judgeLive(server, status.policy, peers);
       if (status.policy !== null) this.#judgeConflict(server, status.policy, status.rivals !== undefined, peers);
-      if (status.phase !== "member" || server.config.policyAccept !== null || !this.#areAuthorsAgreed()) continue;
+      const isAlike = server.config.policyAccept === null && this.#areAuthorsAgreed();
+      if (status.phase !== "member" || !this.#scene.judges("P3 bolts accept the same versions", isAlike)) continue;
       const first = firsts.get(status.genesis) ?? server;
       firsts.set(status.genesis, first);
       const other = first.status()?.policy ?? null;
@@ -149,10 +150,12 @@ export class LastWord implements Judge {
       );
     for (const sighting of this.#sightings) {
       const isHeld = sighting.server === server || (peers.includes(sighting.server) && sighting.served.row !== null);
-      if (!isHeld || sighting.genesis !== server.genesis() || this.#mayBeLost(sighting)) continue;
+      if (!isHeld || sighting.genesis !== server.genesis()) continue;
+      if (!this.#scene.judges("P2 a version that was served is not lost", !this.#mayBeLost(sighting))) continue;
       const owed = publications.behind(sighting.served);
       if (owed.length === 0 || !owed.every((one) => this.#isOwed(one, server))) continue;
-      if (this.#mayDistrust(server, served, sighting.served)) continue;
+      const trusts = !this.#mayDistrust(server, served, sighting.served);
+      if (!this.#scene.judges("P2 a bolt trusts a version's authors", trusts)) continue;
       if (served === null || publications.replace(owed, live))
         return this.#scene.fail(
           "P2",
@@ -204,7 +207,8 @@ export class LastWord implements Judge {
     // Such a twin with a higher number may have known the rival, and then stands for it.
     const isLaterTwin = ({ tree, answer }: Publication): boolean =>
       (tree ?? served.tree) === served.tree && (answer?.version ?? Infinity) > served.version;
-    if (lives.length > 1 || publications.all.some((one) => !lives.includes(one) && isLaterTwin(one))) return;
+    const isSole = lives.length <= 1 && !publications.all.some((one) => !lives.includes(one) && isLaterTwin(one));
+    if (!this.#scene.judges("P2 the live version is known", isSole)) return;
     const isRival = (one: Publication): boolean =>
       one.answer?.version === served.version &&
       one.answer.row !== null &&

@@ -201,10 +201,10 @@ export class Publications implements Judge {
 
   /** Whether each version number stands for one version that an answer has told of. */
   areAllKnown(): boolean {
-    const { history } = this.#scene;
+    const { history, judges } = this.#scene;
     const isKnown = ({ answer, sent }: Publication): boolean =>
       answer !== null && !history.hasRewoundSince(sent.sentUs, [sent.to]);
-    return this.all.every(isKnown) && !history.requests.some(isTakeover);
+    return judges("P2 all versions are known", this.all.every(isKnown) && !history.requests.some(isTakeover));
   }
 
   /** Whether each publication follows the one before it, and has the next number. */

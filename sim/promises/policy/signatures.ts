@@ -127,12 +127,14 @@ export class Signatures implements Judge {
   /** In the end a machine holds the live release, unless it may refuse that. */
   audit(audit: Audit): void {
     const { world, scenario } = this.#scene;
-    if (this.#authors.lists.size === 0 || spareUs(audit) < 3 * scenario.bolts.checkin) return;
+    if (this.#authors.lists.size === 0) return;
+    if (!this.#scene.judges("P3 authors had time to spread", spareUs(audit) >= 3 * scenario.bolts.checkin)) return;
     for (const envoy of world.envoys.slice(0, followedMax)) {
       const server = serverOf(this.#scene, envoy);
       const content = this.#publications.contentOf(server?.status()?.policy?.tree ?? null);
       const live = this.#authors.stateOf(content?.signing);
-      if (server === undefined || live === null || mayRefuse(this.#authors, envoy, content) || envoy.wasPausedLately())
+      const mayTake = !mayRefuse(this.#authors, envoy, content) && !envoy.wasPausedLately();
+      if (server === undefined || live === null || !this.#scene.judges("P3 a machine may take a release", mayTake))
         continue;
       const trust = envoy.authors?.trust ?? null;
       // A machine tells its bolt only the number, so of two releases with one number and one catalog it may keep either.
@@ -144,7 +146,8 @@ export class Signatures implements Judge {
       if (kept.some((one) => one === null || isHeld(this.#authors.stateOf(one.signing)))) continue;
       // A bolt with `policy.accept` may have an older base than the bolt that the machine came from.
       const bases = server.config.policyAccept === null ? null : this.#publications.basesAt(server);
-      if (bases?.some((base) => mayRefuse(this.#authors, envoy, base))) continue;
+      const accepts = !bases?.some((base) => mayRefuse(this.#authors, envoy, base));
+      if (!this.#scene.judges("P3 a machine accepts a base", accepts)) continue;
       if (
         this.#scene.judges(
           "P3 a machine is not ahead of its bolt",
@@ -189,7 +192,8 @@ export class Signatures implements Judge {
     if (state?.isWhole === false)
       return this.#scene.fail("P3", server, "serves a version that lacks signatures", "authority");
     if (!before?.state.release || this.#isReset(server)) return;
-    if (history.hasRewoundSince(before.atUs - 1_000_000, [server])) return;
+    const remembers = !history.hasRewoundSince(before.atUs - 1_000_000, [server]);
+    if (!this.#scene.judges("P3 a bolt remembers its release", remembers)) return;
     const isOff = [...this.#authors.lists.values()].some(
       (list) => list.need === 0 && this.#authors.descends(list, before.state.list.hash),
     );

@@ -129,9 +129,11 @@ export class Transfers implements Judge {
     if (last === undefined || files.length === 0) return;
     const allowedUs = this.#allowedUs();
     const passedUs = world.loop.nowUs - (last.sent.answeredUs ?? Infinity);
-    if (passedUs < allowedUs || !this.#isClear(allowedUs + world.calm.settlingUs("fleet"), "fleet")) return;
-    if (!this.#isClear(allowedUs, "members") || [...this.#runsUs.values()].some((us) => !this.#isOver(us, allowedUs)))
-      return;
+    const hadTime = passedUs >= allowedUs && this.#isClear(allowedUs + world.calm.settlingUs("fleet"), "fleet");
+    if (!this.#scene.judges("P3 files had time to arrive", hadTime)) return;
+    const areOver =
+      this.#isClear(allowedUs, "members") && ![...this.#runsUs.values()].some((us) => !this.#isOver(us, allowedUs));
+    if (!this.#scene.judges("P3 runs had time to fetch files", areOver)) return;
     this.#judged = last;
     const late = (path: string): string =>
       `still lacks a file that the line can carry; ${path} after ${seconds(passedUs)}`;

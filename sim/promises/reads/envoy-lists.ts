@@ -334,7 +334,7 @@ function judgeStranger({ scene }: Evidence, row: EnvoyReport, { server }: View):
 
 function judgeFacts(evidence: Evidence, row: EnvoyReport, view: View): void {
   const machine = evidence.scene.machines.known.get(row.envoy);
-  if (machine === undefined || machine.isShared) return;
+  if (machine === undefined || !evidence.scene.judges("P4 one machine has a key", !machine.isShared)) return;
   const shown = shownFacts(row);
   const standing = standingIn(evidence, machine, view);
   const sure = standing?.session.server.id === row.bolt ? standing.machineFacts : undefined;
@@ -437,7 +437,8 @@ function judgeUnknown(evidence: Evidence, reading: ReadingOf<"envoy-show", "refu
   for (const machine of evidence.scene.machines.known.values()) {
     const standing = whereaboutsOf(evidence, machine, reading);
     if (standing === null || !reading.members.includes(standing.session.server.id) || isOutranked(standing)) continue;
-    if (mayBeRemoved(evidence, machine, reading)) continue;
+    if (!evidence.scene.judges("P5 an unknown machine is not removed", !mayBeRemoved(evidence, machine, reading)))
+      continue;
     if (standing.session.hostname === text || (text.length >= 10 && machine.agent.id.startsWith(text)))
       evidence.scene.fail("P5", reading.server, `says that no bolt serves ${standing.session.hostname}, and one does`);
   }

@@ -49,7 +49,7 @@ function judgeFailures(evidence: Evidence, reading: ReadingOf<"run-failures", "r
   if (failures.some(({ envoys }, at) => envoys > (failures[at - 1]?.envoys ?? Infinity))) fail("is out of order");
   if ((failures[0]?.envoys ?? 0) > failing) fail("counts more than fail");
   if (!more && failing > 0 && failures.length === 0) fail("names no resource, and says that none is left out");
-  if (!isAllLive(reading)) return;
+  if (!evidence.scene.judges("P4 all bolts tell their failures", isAllLive(reading))) return;
   const bounds = boundsOf(evidence, viewOf(evidence, [reading]));
   const all = bounds(fails);
   if (failing < all.least || failing > all.most)
@@ -174,7 +174,7 @@ function judgeFailing(evidence: Evidence, walk: Walk<ReadingOf<"run-failing", "r
     startedMs >= fromMs || version >= (publish?.version ?? Infinity);
   if (rows.some((row) => (resource ?? row.resource) !== row.resource || !isRecent(row.sinceMs, row.sinceVersion)))
     fail("has a failure that was not asked for");
-  if (!walk.map(sourcesOf).every(isAllLive)) return;
+  if (!evidence.scene.judges("P4 all bolts tell their failures", walk.map(sourcesOf).every(isAllLive))) return;
   const view = viewOf(evidence, [sourcesOf(first), ...walk.slice(1).map(sourcesOf)]);
   for (const row of rows) {
     const series = seriesOf(evidence, row, row.resource);
@@ -216,7 +216,7 @@ function judgeTrend(evidence: Evidence, reading: ReadingOf<"run-trend", "run-tre
   const { server, answer, fromUs, toUs } = reading;
   const fail: Fail = (text) => scene.fail("P4", server, `runs trend ${text}`);
   judgeSources(evidence, "P4", withoutLosses(evidence, reading, false));
-  if (!isAllLive(reading)) return;
+  if (!scene.judges("P4 all bolts tell their trends", isAllLive(reading))) return;
   const { least, most } = boundsOf(evidence, viewOf(evidence, [reading]))(fails);
   const failing = answer.steps.at(-1)?.failing ?? 0;
   if (failing < least || failing > most) fail(`says that ${failing} envoys fail, and ${least} to ${most} do`);

@@ -138,7 +138,7 @@ export class JournalJudge {
     entry: Omit<Due, "server" | "atUs" | "epoch" | "linked" | "entry" | "handedTo">,
     keptBy: readonly string[] = [],
   ): void {
-    if (server.index >= serversMax) return;
+    if (!this.#scene.judges("P9 a journal is followed", server.index < serversMax)) return;
     const status = server.status();
     const { nowUs } = this.#scene.world.loop;
     // A server that stops has closed its store.
@@ -149,7 +149,8 @@ export class JournalJudge {
       );
     // The promise holds for a server that has started, is not stopping, and can write.
     if (isStopping || status === null) return;
-    if (server.disk.fault !== "none" || server.hasFailedWrite() || status.storeFailed !== null) return;
+    const canWrite = server.disk.fault === "none" && !server.hasFailedWrite() && status.storeFailed === null;
+    if (!this.#scene.judges("P9 a bolt can write its journal", canWrite)) return;
     const linked =
       status.phase === "member" ? status.bolts.flatMap(({ id, linkUp }) => (linkUp === true ? id : [])) : [];
     const { standby = null, isSynchronous = false } = status.pair?.sending ?? {};
@@ -167,8 +168,8 @@ export class JournalJudge {
   }
 
   #isUntouched({ scene }: Evidence, server: SimProcess): boolean {
-    const wasRewound = this.#scene.history.hasRewoundSince(0, [server]);
-    return !wasRewound && this.#tamperings(server).length === 0 && !scene.world.hasTwin(server.id);
+    const isSplit = scene.history.hasRewoundSince(0, [server]) || scene.world.hasTwin(server.id);
+    return scene.judges("P9 a journal is untouched", !isSplit && this.#tamperings(server).length === 0);
   }
 
   judge(evidence: Evidence, readings: readonly Reading[]): void {
@@ -191,7 +192,8 @@ export class JournalJudge {
 
   #judgeOrders(evidence: Evidence, server: SimProcess): void {
     const { history } = this.#scene;
-    if (this.#tamperings(server).length > 0 || evidence.scene.world.hasTwin(server.id)) return;
+    const isSole = this.#tamperings(server).length === 0 && !evidence.scene.world.hasTwin(server.id);
+    if (!this.#scene.judges("P9 a journal has one author", isSole)) return;
     const fail = (text: string): void => this.#scene.fail("P9", server, `its journal ${text}`);
     const entries = entriesOn(server).filter(({ kind }) => kind === "order");
     const nameOf = ({
@@ -244,8 +246,9 @@ export class JournalJudge {
     const since = { fromUs: first.atUs - world.calm.settlingUs("servers"), toUs: Infinity };
     if (!scene.judges("P9 the disk worked during many refusals", !scene.struck.excuses("disk", [server], since)))
       return;
-    if (history.requests.some(({ to, answer }) => to === server && answer === null) || first.via !== null) return;
-    if (history.hasRewoundSince(first.atUs, [server])) return;
+    const isAnswered = !history.requests.some(({ to, answer }) => to === server && answer === null);
+    if (first.via !== null || !scene.judges("P9 a bolt has answered all orders", isAnswered)) return;
+    if (!scene.judges("P9 no restore follows refusals", !history.hasRewoundSince(first.atUs, [server]))) return;
     const fail = (text: string): void => this.#scene.fail("P9", server, `its journal ${text}`);
     const lives = new Set(due.map(({ epoch }) => epoch)).size;
     if (written > lives * (refusalsAtOnce + 1) + (last.atUs - first.atUs) / 270_000_000)
@@ -345,7 +348,8 @@ export class JournalJudge {
     for (const { bolt, name, state, entries, head, witnesses } of journals) {
       const server = this.#scene.world.byId(bolt);
       const length = this.#lengths.get(request)?.get(bolt);
-      if (server === undefined || length === undefined || evidence.scene.world.hasTwin(bolt)) continue;
+      if (server === undefined || length === undefined) continue;
+      if (!this.#scene.judges("P9 a journal has one author", !evidence.scene.world.hasTwin(bolt))) continue;
       if (state === "broken" && this.#isUntouched(evidence, server))
         fail(`calls the journal of ${name} broken, which nobody touched`);
       const isOnlyRestored = state === "broken" && this.#tamperings(server).length === 0;

@@ -84,12 +84,13 @@ export function judgeSurvivors(
   for (const due of orders) {
     const { server, entry, atUs } = due;
     if (entry === null || atUs >= fromUs || listed.has(entry.hash) || !fitsRequest(request, entry)) continue;
-    if (scene.world.hasTwin(server.id)) continue;
+    if (!scene.judges("P9 a journal has one author", !scene.world.hasTwin(server.id))) continue;
     const fail = (text: string): void => scene.fail("P9", asked, `a list of entries ${text} ${server.name}`);
     const keepers = scene.world.processes.filter((one) => isLive(one) && mustKeep(evidence, one, due, first));
     if (isLive(server)) {
       // Other judges look at a journal that is read itself, unless it has lost the entry.
-      if (!scene.history.hasForgotten(server, atUs, fromUs) || isTampered(server)) continue;
+      if (!scene.history.hasForgotten(server, atUs, fromUs)) continue;
+      if (!scene.judges("P9 a journal is not tampered with", !isTampered(server))) continue;
       const areKept = keepers.length > 0 && hasSettled(evidence, server, first);
       if (scene.judges("P9 a peer has kept lost entries", areKept, "journal-entries-lost", [server]))
         fail("lacks an order that a restore took from");

@@ -10,7 +10,7 @@ const queueLength = 20;
 
 export function judgeLastRuns(evidence: Evidence): void {
   const { scene, calm, restUs } = evidence;
-  if (restUs === Infinity || !scene.machines.hasAllRuns()) return;
+  if (!scene.machines.hasAllRuns() || !scene.judges("P4 the last runs are at rest", restUs !== Infinity)) return;
   for (const machine of scene.machines.known.values()) {
     const session = whereaboutsOf(evidence, machine, { fromUs: restUs, toUs: restUs })?.session;
     if (session === undefined) continue;

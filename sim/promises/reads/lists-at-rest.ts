@@ -27,13 +27,15 @@ export function judgeListsAtRest(evidence: Evidence, audit: Audit, restUs: numbe
   for (const server of audit.members.slice(0, askedMax)) {
     for (const source of ["local", "fanout"] as const) {
       const answer = audit.ask(server, firstPageRequest(source));
-      if (answer?.type !== "envoys" || answer.next !== null || !answer.complete) continue;
+      if (answer?.type !== "envoys") continue;
+      if (!scene.judges("P5 a list at rest is whole", answer.next === null && answer.complete)) continue;
       const rows = new Map(answer.envoys.map((row) => [row.envoy, row]));
       const texts = new Map<string, string>();
       for (const machine of silent) {
         const row = rows.get(machine.agent.id);
         // An ephemeral machine may be forgotten between two questions, and any machine may come back.
-        if (machine.seenUs >= sinceUs || machine.agent.mayBeForgotten()) continue;
+        const isAway = machine.seenUs < sinceUs && !machine.agent.mayBeForgotten();
+        if (!scene.judges("P5 a machine at rest stays away", isAway)) continue;
         const agent = answer.agents?.get(machine.agent.id)?.version;
         texts.set(machine.agent.id, row === undefined ? "not listed" : textOf(row, agent, world.installer === null));
         if (row !== undefined) judgeKept(evidence, server, machine, row);

@@ -45,7 +45,7 @@ export function judgeStatusCounts(scene: Scene, server: SimProcess, audit: Audit
   const after = audit.ask(server, request);
   if (before?.type !== "envoy-counts" || after?.type !== "envoy-counts" || answer?.type !== "status") return;
   const { machines, policy } = answer.status;
-  if (policy === null || before.vector !== after.vector) return;
+  if (policy === null || !scene.judges("P4 two counts are of one moment", before.vector === after.vector)) return;
   const { applied, pending, "no-policy": noPolicy } = after.policyState;
   if (machines?.applied !== applied || machines.pending !== pending || machines.noPolicy !== noPolicy)
     scene.fail("P4", server, "has other numbers of pending machines in its status than it counts");

@@ -121,7 +121,8 @@ function dueRuns(evidence: Evidence, choice: Choice, answers: Walk<Sourced>): Po
   const span = spanOf(answers);
   const due: Position[] = [];
   for (const [envoy, machine] of evidence.scene.machines.known) {
-    if (machine.isShared || isNamed(evidence, choice.envoy, machine, answers) !== true) continue;
+    if (isNamed(evidence, choice.envoy, machine, answers) !== true) continue;
+    if (!evidence.scene.judges("P4 one machine has a key", !machine.isShared)) continue;
     // Only its key finds the runs of a removed machine.
     if (choice.envoy !== null && choice.envoy !== envoy && takeOutsOf(evidence, machine, span).length > 0) continue;
     const highest = Math.max(0, ...machine.acknowledged.slice(-runsOfEnvoy).map(({ run }) => run.number));

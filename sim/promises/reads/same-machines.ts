@@ -30,15 +30,18 @@ export function judgeSameMachines(evidence: Evidence, audit: Audit): void {
   judgeListsAtRest(evidence, audit, restUs);
   for (const server of audit.members.slice(0, askedMax)) {
     const answer = audit.ask(server, everyRow);
-    if (answer?.type !== "envoys" || answer.next !== null || !answer.complete) continue;
+    if (answer?.type !== "envoys") continue;
+    if (!scene.judges("P5 a list at rest is whole", answer.next === null && answer.complete)) continue;
     judgeEnrolled(evidence, server, answer.envoys, restUs);
     for (const row of answer.envoys) judgeLastSeen(evidence, server, row);
     // Copies of a key, or of a disk from before a move, are known to be counted twice.
-    if (scene.struck.excuses("agent image", world.envoys)) continue;
+    if (!scene.judges("P5 no machine was copied", !scene.struck.excuses("agent image", world.envoys))) continue;
     const changedUs = world.loop.nowUs - restUs;
     const machines = [...evidence.scene.machines.known.values()];
-    if (machines.some(({ enrolledUs, sessions }) => Math.max(enrolledUs, sessions.at(-1)?.fromUs ?? 0) >= changedUs))
-      continue;
+    const isStill = !machines.some(
+      ({ enrolledUs, sessions }) => Math.max(enrolledUs, sessions.at(-1)?.fromUs ?? 0) >= changedUs,
+    );
+    if (!scene.judges("P5 no machine has just moved", isStill)) continue;
     judgeSums(evidence, server, answer.envoys);
     judgeAnswers(evidence, audit, server, answer.envoys);
   }
@@ -97,7 +100,8 @@ function judgeLastSeen({ scene, calm }: Evidence, server: SimProcess, row: Envoy
     return;
   const { processes, loop } = scene.world;
   const areAllThere = processes.every((one) => one.genesis() === null || one.outline()?.phase === "member");
-  if (!areAllThere || scene.history.hasRewoundSince(machine.knownUs)) return;
+  if (!scene.judges("P5 the bolts remember a machine", areAllThere && !scene.history.hasRewoundSince(machine.knownUs)))
+    return;
   const isBlurred =
     scene.struck.excuses("agent image", [machine.agent]) ||
     scene.struck.excuses("clock", [server, { id: row.bolt }, ...boltsOf(machine)]);
@@ -118,8 +122,9 @@ function judgeSums(evidence: Evidence, server: SimProcess, rows: readonly EnvoyR
   const status = server.status();
   const license = server.license();
   // The last heartbeat of a bolt that is silent and not declared dead may be newer than the copy of its fleet.
-  if (status === null || status.bolts.some(({ linkUp, marks }) => linkUp === false && !marks.includes("fenced")))
-    return;
+  if (status === null) return;
+  const areHeard = !status.bolts.some(({ linkUp, marks }) => linkUp === false && !marks.includes("fenced"));
+  if (!evidence.scene.judges("P5 no living bolt is silent", areHeard)) return;
   const listed = listedByBolt(status);
   const rowsAt = (bolt: string): number => rows.filter((row) => row.bolt === bolt).length;
   for (const bolt of new Set([...listed.keys(), ...rows.map((row) => row.bolt)])) {

@@ -35,10 +35,11 @@ export function judgeUnserved(evidence: Evidence, audit: Audit): void {
   const mayBeGone = scene.history.requests.some(({ request }) =>
     /^(?:takeover|promote|remove|leave)/u.test(request.type),
   );
-  if (!mayBeGone || audit.quietUs < 8 * calm.heartbeatUs || scene.machines.known.size >= envoyPageMax) return;
+  const hadTime = audit.quietUs >= 8 * calm.heartbeatUs && scene.machines.known.size < envoyPageMax;
+  if (!mayBeGone || !scene.judges("P5 unserved machines had time to show", hadTime)) return;
   for (const server of audit.running.filter(isMember).slice(0, askedMax)) {
     const status = server.status();
-    if (status === null || scene.world.hasTwin(server.id)) continue;
+    if (status === null || !scene.judges("P5 a bolt has no twin", !scene.world.hasTwin(server.id))) continue;
     const peers = audit.running.filter((one) => isMember(one) && one.status()?.digest === status.digest);
     const linked = peers.filter(({ id }) => status.bolts.some((bolt) => bolt.id === id && bolt.linkUp !== false));
     const list = audit.ask(server, firstPageRequest("fanout"));
@@ -134,7 +135,8 @@ function judgeLeft(
   const isExpected = expected.envoys.some(({ envoy }) => envoy === machine.agent.id);
   if (row === undefined && !isExpected) {
     const mayHaveExpired = scene.world.loop.nowUs - session.toUs > (server.config.forgetAfterUs ?? usualForgetAfter);
-    if (machine.agent.isEphemeral && (mayHaveExpired || machine.agent.mayBeForgotten())) return;
+    const stays = !(machine.agent.isEphemeral && (mayHaveExpired || machine.agent.mayBeForgotten()));
+    if (!scene.judges("P5 an unserved machine cannot expire", stays)) return;
     if (scene.judges("P5 some copy has a machine", observers.length !== 0, "machine-in-no-copy", [machine.agent]))
       scene.fail("P5", server, `has lost sight of ${hostname}, which nobody has removed`);
   }

@@ -63,8 +63,8 @@ export function afterRestoreJudge(scene: Scene, environment: Environment): Rollo
     onGiven(view, machine) {
       const { server, rollout } = view;
       const rewind = restoreOf(view);
-      if (rewind === undefined || rollout.changes(machine) !== true || machine.isConfused || rollout.seriesOf(machine))
-        return;
+      if (rewind === undefined || rollout.changes(machine) !== true || rollout.seriesOf(machine)) return;
+      if (!scene.judges("R1 a machine has one history", !machine.isConfused)) return;
       if (rewind.isBehind === true || owesHalt(view, rewind))
         scene.fail("R1", server, `was restored, and gives ${rollout.name} to ${machine.hostname} without a resume`);
     },

@@ -23,7 +23,8 @@ export class RolloutEnds implements RolloutJudge {
   onGiven({ server, rollout, brief }: RolloutView, machine: MachineHistory): void {
     const { world, scenario } = this.#scene;
     const isEarly = world.loop.nowUs - rollout.startedUs < bakeShare * 2 * scenario.bolts.checkin;
-    if (brief === undefined || !isEarly || rollout.changes(machine) !== true || machine.isConfused) return;
+    if (brief === undefined || !isEarly || rollout.changes(machine) !== true) return;
+    if (!this.#scene.judges("R1 a machine has one history", !machine.isConfused)) return;
     const halted = this.#rollouts.all().find(({ served }) => served.version === rollout.served.version - 1);
     if (halted?.preview?.base !== brief.base || halted.orders("rollout-resume").length > 0) return;
     // A machine that has had an unfinished version may be hurt itself.

@@ -271,7 +271,8 @@ export class Guards implements Judge {
   }
 
   #judgeBlame(machine: MachineHistory, { back, heardUs, startedUs, isUnhealthy, spell, toldUs }: Watched): void {
-    if (isUnhealthy || spell === null || this.#wasCutOff(machine, spell.sinceUs)) return;
+    if (isUnhealthy || spell === null) return;
+    if (!this.#scene.judges("R3 a machine was not cut off", !this.#wasCutOff(machine, spell.sinceUs))) return;
     const fail = (text: string): void =>
       this.#scene.fail("R3", null, `${machine.hostname} blames ${spell.rollout.name} ${text}`);
     if (back === null) return fail("without a cause");
@@ -345,6 +346,7 @@ export class Guards implements Judge {
 
   /** Whether the agent's disk has all that it wrote there. */
   #isPlain({ isConfused, envoy }: MachineHistory): boolean {
-    return !isConfused && !this.#scene.struck.excuses("agent damage", [envoy]);
+    const { judges, struck } = this.#scene;
+    return judges("R1 a guard has all that it wrote", !isConfused && !struck.excuses("agent damage", [envoy]));
   }
 }

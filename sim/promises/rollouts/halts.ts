@@ -228,7 +228,8 @@ export class Halts implements RolloutJudge {
   #judgeEnd({ server, rollout, halts }: RolloutView, halt: SeenHalt, excused: Set<string>): void {
     const { why, bolt, wallMs, hostnames } = halt.report;
     // A removal may cut the row of the halt out of the history.
-    if (rollout.orders("remove", "remove-signed").length > 0) return;
+    const isUncut = rollout.orders("remove", "remove-signed").length === 0;
+    if (!this.#scene.judges("R3 no removal may have cut a halt", isUncut)) return;
     if (rollout.mayBeResumed(halt)) {
       if (why !== "silent") for (const machine of this.#judged.get(halt) ?? []) excused.add(machine);
       return;

@@ -56,7 +56,8 @@ export class LeftOut implements RolloutJudge {
       for (const [{ machine }, verdict] of finish.verdicts) {
         const said = named.find(({ hostname }) => hostname === machine.hostname)?.why ?? "well";
         const isCut = said === "well" && named.filter(({ why }) => why === verdict).length >= missingNamed;
-        if (said === verdict || isCut || machine.isConfused || rollout.mayBeHeld(machine)) continue;
+        const canName = !isCut && !machine.isConfused && !rollout.mayBeHeld(machine);
+        if (said === verdict || !this.#scene.judges("P2 a result can name a machine", canName)) continue;
         const text = said === "well" ? `does not name ${machine.hostname}` : `names ${machine.hostname} as ${said}`;
         return this.#scene.fail("P2", server, `the result of ${rollout.name} ${text}, whose state was: ${verdict}`);
       }

@@ -22,7 +22,8 @@ export function newcomersJudge(scene: Scene): RolloutJudge {
     onGiven({ server, rollout, brief }, machine) {
       const { bornUs, firstPlacement, hostname, envoy } = machine;
       if (brief === undefined || bornUs < rollout.startedUs) return;
-      if (rollout.changes(machine) !== true || machine.isConfused || rollout.canaries.includes(hostname)) return;
+      if (rollout.changes(machine) !== true || rollout.canaries.includes(hostname)) return;
+      if (!scene.judges("R1 a machine has one history", !machine.isConfused)) return;
       if (rollout.isFirstBoot(machine) || rollout.substitutes.has(hostname)) return;
       // A machine that signs off for a reboot is forgotten, and comes back as one that no bolt has seen enroll.
       const hasStayed =

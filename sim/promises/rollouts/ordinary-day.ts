@@ -74,7 +74,8 @@ export class OrdinaryDay implements RolloutJudge {
     const { loop, calm, envoys } = this.#scene.world;
     const account = this.#accountOf(rollout);
     account.isFinished ||= brief === undefined;
-    if (brief === undefined || account.end !== null || this.#scene.machines.all().length < envoys.length) return;
+    if (brief === undefined || account.end !== null) return;
+    if (!this.#scene.judges("R6 all machines are followed", this.#scene.machines.all().length >= envoys.length)) return;
     const halts = brief.halts.filter(({ bolt, wallMs }) => !account.judgedHalts.has(`${bolt} ${wallMs}`));
     const isDue = halts.length > 0 || loop.nowUs - account.weighedUs >= this.#checkinUs / 10;
     if (isDue && !this.#weigh(rollout, account, brief.wave)) return;

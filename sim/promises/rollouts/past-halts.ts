@@ -41,7 +41,8 @@ export class PastHalts implements Judge {
     const isOvertaken = this.#publications.all.some(
       (one) => one.sent !== sent && (one.sent.answeredUs ?? Infinity) > halted.startedUs && one.tree !== served.tree,
     );
-    if (isOvertaken || this.#scene.history.hasRewoundSince(halted.startedUs)) return;
+    const isLast = !isOvertaken && !this.#scene.history.hasRewoundSince(halted.startedUs);
+    if (!this.#scene.judges("R1 a halt is still the last word", isLast)) return;
     if (answer.type === "published" && answer.isNew) this.#judgeAccepted(sent, halted, answer);
     if (answer.type === "refused" && answer.refusal.code === "ROLLOUT_UNDECIDED" && request.staging !== "now")
       this.#judgeRefused(sent, halted, decodePolicy(request.policy));
@@ -87,7 +88,7 @@ export class PastHalts implements Judge {
     const [base] = halted.bases;
     if (next instanceof Malformed || next.plan === undefined || !base || halted.bases.size > 1) return;
     const halts = to.status()?.rollout?.halts ?? [];
-    if (halts.length === 0 || halts.length >= listedMax) return;
+    if (halts.length === 0 || !this.#scene.judges("P2 all halts are listed", halts.length < listedMax)) return;
     // A bolt that has lost the base takes all of the halted version for its changes.
     const mayLackBase = this.#scene.world.calm.had(/^disk-rot$/u) || this.#scene.history.rewinds.length > 0;
     if (!this.#scene.judges("P2 a bolt that refuses a publish has its base", !mayLackBase)) return;

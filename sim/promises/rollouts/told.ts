@@ -100,7 +100,7 @@ export class Told implements RolloutJudge {
       this.#scene.fail(promise, sent.to, `the preview of ${rollout.name} ${text}`);
     if (preview.waves.length !== rollout.lastWave) return fail("P2", "has other waves than the plan");
     // A bolt cannot compare with a base that it lacks, and warns of that.
-    if (preview.lacksBase === true) return;
+    if (!this.#scene.judges("P2 a preview has its base", preview.lacksBase !== true)) return;
     for (const hostname of rollout.canaries) {
       const machine = this.#scene.machines.named(hostname);
       if (machine !== undefined && rollout.changes(machine) === false)
@@ -108,11 +108,13 @@ export class Told implements RolloutJudge {
     }
     if (!this.#isPlain(sent.to, sent.sentUs)) return;
     const { nowUs } = this.#scene.world.loop;
-    if (this.#scene.machines.all().some(({ envoy }) => envoy.departures.hasAnySince(nowUs - this.#lagUs()))) return;
+    const stay = !this.#scene.machines.all().some(({ envoy }) => envoy.departures.hasAnySince(nowUs - this.#lagUs()));
+    if (!this.#scene.judges("P2 no machine has just gone", stay)) return;
     const all = this.#scene.machines.all().filter(({ envoy }) => !envoy.mayBeForgotten());
     const isKnown = ({ runSeries }: MachineHistory): boolean =>
       (runSeries[0]?.sinceUs ?? Infinity) < nowUs - this.#lagUs();
-    if (!all.every((machine) => isKnown(machine) && rollout.changes(machine) !== null)) return;
+    const areKnown = all.every((machine) => isKnown(machine) && rollout.changes(machine) !== null);
+    if (!this.#scene.judges("P2 a preview knows all machines", areKnown)) return;
     const changed = all.filter((machine) => rollout.changes(machine) === true);
     const { processes } = this.#scene.world;
     // A bolt that was admitted may have failed to store that.
@@ -178,8 +180,9 @@ export class Told implements RolloutJudge {
   #judgeMissing(rollout: Rollout, status: RolloutStatus, fail: (text: string) => void): void {
     const { missing, unlistedOn, waves } = status;
     // Without its base, a rollout takes all machines for changed.
-    if (waves.length === 0 || rollout.preview?.lacksBase === true) return;
-    if (shareKey(this.#scene.world.processes)) return;
+    if (waves.length === 0 || !this.#scene.judges("P2 a preview has its base", rollout.preview?.lacksBase !== true))
+      return;
+    if (!this.#scene.judges("P2 no two bolts share a key", !shareKey(this.#scene.world.processes))) return;
     const named = new Set<string>(missing?.first.map(({ hostname }) => hostname));
     const isWhole = unlistedOn === undefined && named.size === (missing?.machines ?? 0);
     for (const machine of this.#scene.machines.all()) {
@@ -198,7 +201,7 @@ export class Told implements RolloutJudge {
   #judgeFinalCounts(server: SimProcess, rollout: Rollout, open: number): void {
     const all = this.#scene.machines.all();
     const isWhole = rollout.preview?.leftOut.length === 0 && rollout.orders("rollout-skip").length === 0;
-    if (!isWhole || rollout.halts.size > 0) return;
+    if (!this.#scene.judges("P2 a rollout had all reports", isWhole && rollout.halts.size === 0)) return;
     const sure = all.filter((machine) => this.#awaitedTurn(rollout, machine) < open);
     // A bolt that has joined or restarted since may have no reports.
     if (!sure.some(({ service }) => service?.by === server)) return;
@@ -278,9 +281,9 @@ export class Told implements RolloutJudge {
 
   /** Whether all machines have stayed with their bolts, and all those are in the spanner of this server. */
   #isUnmoved(server: SimProcess, sinceUs: number): boolean {
-    const { world, history } = this.#scene;
+    const { world, history, judges } = this.#scene;
     // A rollout leaves out the machines of a bolt that was declared dead.
-    if (server.status()?.bolts.some(({ marks }) => marks.includes("fenced")) === true) return false;
+    const hasDead = server.status()?.bolts.some(({ marks }) => marks.includes("fenced")) === true;
     const isFellow = (one: SimProcess): boolean =>
       one.config.policyAccept === null && (one === server || (one.genesis() ?? "") === server.genesis());
     const owners = world.envoys.map((envoy) => world.byId(envoy.placement()?.owner ?? server.id));
@@ -295,6 +298,7 @@ export class Told implements RolloutJudge {
     const isWhole = !mayHaveForgotten && owners.every((one) => one !== undefined && isFellow(one));
     const since = { fromUs: sinceUs - world.calm.settlingUs("fleet"), toUs: Infinity };
     const isSteady = !world.calm.had("move", since) && this.#scene.machines.areAllPlain();
-    return isWhole && isSteady && world.processes.every(({ config }) => config.policyAccept === null);
+    const isOpen = world.processes.every(({ config }) => config.policyAccept === null);
+    return judges("P2 the machines of a rollout stay", !hasDead && isWhole && isSteady && isOpen);
   }
 }

@@ -34,7 +34,8 @@ export class Waves implements RolloutJudge {
   onGiven(view: RolloutView, machine: MachineHistory): void {
     const { server, rollout, brief, halts } = view;
     if (brief === undefined) return this.onView(view);
-    if (rollout.changes(machine) !== true || machine.isConfused) return;
+    if (rollout.changes(machine) !== true || !this.#scene.judges("R1 a machine has one history", !machine.isConfused))
+      return;
     const fail = (text: string): void =>
       this.#scene.fail("R1", server, `gives ${rollout.name} to ${machine.hostname} ${text}`);
     const wave = rollout.waveOf(machine) ?? 1;
@@ -62,7 +63,8 @@ export class Waves implements RolloutJudge {
       this.#scene.fail(promise, server, `${what} ${rollout.name}, although ${why}`);
     const troubles = new Map<number, string[]>();
     for (const machine of this.#scene.machines.all()) {
-      if (machine.isConfused || rollout.changes(machine) !== true) continue;
+      if (rollout.changes(machine) !== true || !this.#scene.judges("R1 a machine has one history", !machine.isConfused))
+        continue;
       const series = rollout.seriesOf(machine);
       const isCanary = rollout.isCanary(machine);
       if (series === undefined) {

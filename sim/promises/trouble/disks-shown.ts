@@ -87,9 +87,12 @@ export class DisksShown {
       peer.index,
       server.index,
     );
-    if (streamLossPerMillion + streamCorruptPerMillion + badMemoryPerMillion > 0) return;
+    const isSound = streamLossPerMillion + streamCorruptPerMillion + badMemoryPerMillion === 0;
+    if (!look.judges("P10 a link carries a disk's report", isSound)) return;
     const sentUs = Math.max(disk.reportedUs, disk.linkedUs.get(server.id) ?? 0);
-    if (Math.min(environment.nowUs - sentUs, environment.calm.steadyForUs()) <= 2_000_000 + environment.delayUs) return;
+    const hadTime =
+      Math.min(environment.nowUs - sentUs, environment.calm.steadyForUs()) > 2_000_000 + environment.delayUs;
+    if (!look.judges("P10 a disk's report had time to arrive", hadTime)) return;
     const [trouble] = disk.report.damagedCopies.includes(server.id) ? ["copy-damaged"] : disk.report.states;
     if (trouble === undefined) expectNoCheck(look, check);
     else

@@ -2,6 +2,7 @@
 import type { CheckName } from "../../../src/adapters/status/check-names.ts";
 import type { Finding } from "../../../src/adapters/status/finding.ts";
 import type { StatusReport } from "../../../src/core/protocol/status.ts";
+import type { Judges } from "../../invariants/oracle.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { History } from "../history.ts";
 import type { Environment } from "./environment.ts";
@@ -13,6 +14,7 @@ export interface Look {
   readonly problems: ReadonlyMap<string, Finding>;
   readonly environment: Environment;
   readonly history: History;
+  readonly judges: Judges;
   /** Reports a broken promise unless `holds`. The text is made only then. */
   readonly expect: (holds: boolean, text: () => string) => void;
 }

@@ -72,7 +72,8 @@ function judgePair(look: Look, world: SimWorld): void {
         : environment.fellowOf(server, bolt);
     if (fellow === null || state !== "paired") continue;
     expectNoCheck(look, check);
-    if (mayHaveDiverged(look, fellow.peer) || (role === "standby" && mayHaveOverrunLog(server))) continue;
+    const canFollow = !mayHaveDiverged(look, fellow.peer) && !(role === "standby" && mayHaveOverrunLog(server));
+    if (!look.judges("P10 a copy can follow", canFollow)) continue;
     expectNoCheck(look, role === "standby" ? "copy" : `copy of ${name}`);
     if (role === "standby") judgeSending(look);
   }
@@ -144,7 +145,7 @@ function judgeAge(look: Look, { name, bolt, copy, state }: PrimaryReport): void 
   const hasOddClock = environment.struck.excuses("clock", [server, { id: bolt ?? server.id }]);
   if (bolt === null || ageMs === null) return;
   const [primary, ...twins] = environment.withKey(bolt);
-  if (primary === undefined || twins.length > 0) return;
+  if (primary === undefined || !look.judges("P10 a primary has no twin", twins.length === 0)) return;
   const skewMs = Math.abs(primary.clock.wallMs(environment.nowUs) - server.clock.wallMs(environment.nowUs));
   const lateUs = 4 * environment.delayUs + confirmedUs;
   const slackUs = 1_000 * skewMs + lateUs;

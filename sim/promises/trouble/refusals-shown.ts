@@ -74,7 +74,7 @@ export class RefusalsShown {
         () => `shows ${hostname} as refused, and it is not`,
       );
     }
-    if (this.#hostnames.size > newcomerLimits.refused) return;
+    if (!look.judges("P10 all refusals fit a status", this.#hostnames.size <= newcomerLimits.refused)) return;
     for (const { hostname, envoy, by, epoch, lastUs, dueUs } of all) {
       const isDue = environment.nowUs - dueUs > 10_000_000 && environment.nowUs - lastUs < keptUs.least;
       const isKept = by.epoch() === epoch && !this.#admitted.has(envoy) && isHostname(hostname);

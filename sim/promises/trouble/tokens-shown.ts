@@ -67,7 +67,7 @@ export class TokensShown {
       return [{ id, pattern, noticeMs, leftMs: expiresMs - nowMs, isUsable }];
     });
     // An order without an answer may have made a token that warns, or one that replaces another.
-    if (known.length < own.length) return;
+    if (!look.judges("P10 all tokens are known", known.length >= own.length)) return;
     const laterThan = (token: (typeof known)[number]): typeof known =>
       known.filter(({ pattern, leftMs }) => pattern === token.pattern && leftMs > token.leftMs);
     const ending = known.filter(({ leftMs, noticeMs }) => leftMs > -slackMs && leftMs < noticeMs + slackMs);

@@ -129,12 +129,12 @@ export class TroubleSeen implements Judge {
   #lookAt(server: SimProcess | undefined): Look | null {
     const status = server === undefined || server.isSlow() || server.isResuming ? null : server.status();
     if (server === undefined || status === null) return null;
-    const { history } = this.#scene;
+    const { history, judges } = this.#scene;
     const problems = new Map(problemsOf(checksOf(server)).map((finding) => [finding.check, finding]));
     const expect = (holds: boolean, text: () => string): void => {
       if (!holds) this.#scene.fail("P10", server, text());
     };
-    return { server, status, problems, environment: this.#environment, history, expect };
+    return { server, status, problems, environment: this.#environment, history, judges, expect };
   }
 
   #judge(look: Look): void {
@@ -174,7 +174,8 @@ export class TroubleSeen implements Judge {
   /** Two servers that run with one key are marked by some bolt within eight heartbeats. */
   #judgeClones({ server, status, environment, expect }: Look): void {
     const twins = environment.withKey(server.id).filter((one) => one.status()?.phase === "member");
-    if (twins.length < 2 || environment.calm.clearForUs("running") < 8 * environment.heartbeatUs() + 15_000_000) return;
+    const hadTime = environment.calm.clearForUs("running") >= 8 * environment.heartbeatUs() + 15_000_000;
+    if (twins.length < 2 || !this.#scene.judges("P10 two servers with one key had time to show", hadTime)) return;
     const observers = status.bolts.flatMap(({ id }) => (id === server.id ? [] : environment.withKey(id)));
     const views = observers.flatMap((one) => one.status()?.bolts.filter(({ id }) => id === server.id) ?? []);
     if (views.length === 0) return;

@@ -43,11 +43,11 @@ export class TwinsShown {
       look.expect(isRecent, () => `marks ${hostname} as a duplicate, and no two such machines were seen of late`);
       expectCheck(look, `envoy ${hostname}`, "two machines use one key");
     }
-    if (duplicates.length >= namedMax) return;
+    if (!look.judges("P10 all duplicates fit a status", duplicates.length < namedMax)) return;
     for (const [envoy, { by, departures, epoch, atUs, intervalUs }] of this.#seen) {
       const agoUs = environment.nowUs - atUs;
       if (agoUs > 2 * intervalUs || agoUs < 1_000_000 + environment.delayUs || epoch !== by.epoch()) continue;
-      if (departures?.hasAnySince(atUs - intervalUs, by.id) === true) continue;
+      if (!look.judges("P10 a twin has stayed", departures?.hasAnySince(atUs - intervalUs, by.id) !== true)) continue;
       const isLinked =
         environment.calm.clearForUs("links") > agoUs + intervalUs + 30_000_000 &&
         (this.#relinkedUs.get(server) ?? 0) < atUs - intervalUs - environment.delayUs &&

@@ -263,7 +263,8 @@ export class Upgrades implements Judge {
     const wrongly = (text: string): void =>
       this.#fail(server, `answers ${state} (${why}) for ${order.hostname}, ${text}`);
     if (state === "started" && !order.dryRun && attempt === null) return wrongly("and has not told it");
-    if (this.#mayHaveMoved(dealings) || (changedUs >= sentUs && !isBegun)) return;
+    const stays = !this.#mayHaveMoved(dealings) && !(changedUs >= sentUs && !isBegun);
+    if (!this.#scene.judges("P2 an upgrade stays with its bolt", stays)) return;
     const isNamed = shown?.hostname === order.hostname;
     // An upgrade that is under way is only reported.
     if (isBegun || (state === "started" && attempt !== null) || shown === null) return;
