@@ -1,7 +1,7 @@
 /**
  * Checks halts (R3, R1). Each has a true cause, in a machine that the version changes, and is no old failure. It
- * stands until a resume names it, or its silent machines are heard, and a harm that shows late makes one too. R2: a
- * resume excuses its machines. P10: the check `rollout` shows it.
+ * stands until a resume names it, or its silent machines are heard. R2: a resume excuses its machines. P10: the check
+ * `rollout` shows it. When a bolt has to halt is judged in budgets.ts.
  */
 import { problemsOf } from "../../../src/adapters/status/finding.ts";
 import type { HaltReport } from "../../../src/core/protocol/rollouts.ts";
@@ -9,11 +9,9 @@ import { checksOf } from "../../world/doctor.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Audit } from "../../invariants/oracle.ts";
 import type { Scene } from "../judge.ts";
-import { signedPauseUs } from "../policy/timeouts.ts";
 import type { Publications } from "../policy/publications.ts";
 import type { Environment } from "../trouble/environment.ts";
 import type { MachineHistory } from "../machines/machine-history.ts";
-import { showsIn } from "../machines/run-series.ts";
 import { listedMax, type Rollout, type SeenHalt } from "./rollout.ts";
 import type { RolloutJudge, RolloutView } from "./rollouts.ts";
 import { haltCauseOf } from "../../../src/core/protocol/halt-cause.ts";
@@ -23,8 +21,6 @@ import type { Suffered } from "../../world/harms.ts";
 interface Shown {
   readonly view: RolloutView;
   readonly atUs: number;
-  /** Since when it has shown these halts. */
-  readonly sinceUs: number;
   /** The machines of the halts that a resume has ended there. */
   readonly excused: Set<string>;
 }
@@ -52,8 +48,7 @@ export class Halts implements RolloutJudge {
     const excused = before?.excused ?? new Set();
     const ended = before?.view.halts.filter((halt) => !halts.includes(halt)) ?? [];
     const isSame = before !== undefined && ended.length === 0 && before.view.halts.length === halts.length;
-    const atUs = world.loop.nowUs;
-    this.#shown.set(server, { view, atUs, sinceUs: isSame ? before.sinceUs : atUs, excused });
+    this.#shown.set(server, { view, atUs: world.loop.nowUs, excused });
     if (brief !== undefined && (brief.state === "halted") !== halts.length > 0)
       this.#scene.fail("R1", server, `shows ${rollout.name} as ${brief.state} with ${halts.length} halts`);
     if (isSame) return;
@@ -66,39 +61,6 @@ export class Halts implements RolloutJudge {
         (brief.frozenBy ?? brief.frozenOn ?? brief.ignoredOn ?? brief.blockedOn ?? brief.overdue) !== undefined);
     if (isShown !== halts.length > 0 && !(isShown && isHeld))
       this.#scene.fail("P10", server, `has ${halts.length} halts, and the check rollout is ${isShown ? "not " : ""}ok`);
-  }
-
-  /** A bolt that can hear its machine and write to its disk halts for a harm within a few intervals. */
-  check(): void {
-    const { nowUs } = this.#environment;
-    const pauseUs = this.#publications.hasAuthors() ? signedPauseUs : 0;
-    const withinUs = 8 * this.#scene.scenario.bolts.checkin + 2 * pauseUs + 15_000_000;
-    if (!this.#scene.judges("R1 harm halts a rollout in time", this.#environment.calm.clearForUs("links") >= withinUs))
-      return;
-    for (const machine of this.#scene.machines.all()) {
-      const { envoy, service, hostname } = machine;
-      const harm = envoy.machine.harms().find(({ sinceUs }) => sinceUs < nowUs - withinUs);
-      const shown = harm && service && this.#shown.get(service.by);
-      if (!harm || shown?.atUs !== nowUs || shown.view.brief?.state !== "running") continue;
-      const { rollout, server } = shown.view;
-      // A bolt that is out of the spanner serves no machine, and can write no halt.
-      if (server.status()?.phase === "removed") continue;
-      const series = rollout.seriesOf(machine);
-      if (series === undefined || !showsIn(series, harm)) continue;
-      const { delivery } = series;
-      if (shown.sinceUs > nowUs - withinUs || delivery?.by !== server || delivery.staged === null) continue;
-      if (envoy.placement()?.owner !== server.id || rollout.plan.tolerate.amount > 0 || rollout.mayBeHeld(machine))
-        continue;
-      if (rollout.isFirstBoot(machine) || (harm.kind === "powers-off" && rollout.mayLose(machine))) continue;
-      const isRemembered = !this.#scene.history.hasRewoundSince(delivery.atUs, [server]);
-      if (harm.kind === "cuts-off" && this.#isWithinBudget(rollout, machine, nowUs - withinUs)) continue;
-      if (this.#counts(rollout, machine, harm) && !rollout.mayBeExcused(machine) && isRemembered)
-        this.#scene.fail(
-          "R1",
-          server,
-          `does not halt ${rollout.name}, though ${hostname} suffers the harm ${harm.kind}`,
-        );
-    }
   }
 
   /** Bolts with the same rows have the same halts. */

@@ -121,14 +121,7 @@ test("SM-9 a machine that returns while the last wave is open at its bolt has to
 
 test("SM-9 a machine that a version harms has to halt it, and the halt has to stand", () => {
   expect(violations(showing({}), 80, failing)).toMatch(/R1 ends the halt .* without a resume/u);
-  // A verdict keeps only the first few violations of a promise.
-  const all: string[] = [];
-  const neverHalting: Tamper = (run) => {
-    showing({})(run);
-    run.checker.onViolation = ({ text }) => void all.push(text);
-  };
-  expect(violations(neverHalting, 59, failing, "3m")).toContain(`${first} is early and has failed its first run`);
-  expect(all.join("\n")).toContain(`though ${first} suffers the harm fails`);
+  expect(violations(showing({}), 59, failing, "3m")).toContain(`${first} is early and has failed its first run`);
 });
 
 test("SM-9 a rollout that nothing holds has to go on", () => {
