@@ -236,7 +236,8 @@ export class Told implements RolloutJudge {
   /** Bolts report with some delay, so each count lies between what was true a while ago and what is true now. */
   #judgeCounts(rollout: Rollout, { waves }: RolloutStatus, fail: (text: string) => void): void {
     const all = this.#scene.machines.all();
-    if (all.some((machine) => rollout.changes(machine) === null) || rollout.preview?.leftOut.length !== 0) return;
+    const areKnown = all.every((machine) => rollout.changes(machine) !== null) && rollout.preview?.leftOut.length === 0;
+    if (!this.#scene.judges("P2 a status knows all machines", areKnown)) return;
     const oldUs = this.#scene.world.loop.nowUs - this.#lagUs();
     const changed = all.filter((machine) => rollout.changes(machine) === true);
     const runSeries = changed.flatMap((machine) => {
