@@ -45,7 +45,7 @@ export class Folders implements Judge {
     // With `--staged`, the bolt adds a plan to the folder.
     if (tree === served.tree || (answer.type === "published" && answer.tree === served.tree)) return;
     const [live, other] = publications.behind(served);
-    if (!this.#scene.judges("P2 the live version is known", live !== undefined && other === undefined)) return;
+    if (live === undefined || !this.#scene.judges("P2 the live version is known", other === undefined)) return;
     const withdrawn = this.#withdrawnBy(live, others, to).find((one) => this.#saysOf(one.tree) === this.#saysOf(tree));
     if (withdrawn !== undefined && !isHeldBack)
       this.#scene.fail("P2", to, `publishes again what a rollback has withdrawn, ${described([withdrawn])}`, "safety");
