@@ -28,4 +28,6 @@ export const catchingScenarios = [
   ["high-water-is-not-stored", "roster/leave-with-successor", "I25"],
   ["new-rollout-is-not-stored", "found/rollouts/a-rollout-begins-while-its-canary-is-away", "I25"],
   ["token-is-not-stored-without-standby", "found/standby/a-token-comes-while-the-standby-is-awaited", "I25"],
+  ["unheard-machines-not-watched", "restores/machines-die-while-their-bolt-is-down", "P11"],
+  ["remembered-counts-as-online", "restores/machines-die-while-their-bolt-is-down", "P11"],
 ] as const;
