@@ -47,6 +47,7 @@ import { saveIndex } from "./file-index.ts";
 import { PolicyCache } from "./policy-cache.ts";
 import { takeReader } from "./left-behind.ts";
 import { acceptedOf, historyOf, keptPolicies, newestServable, treesToHold, type PolicyVersion } from "./history.ts";
+import { keepOf } from "../../../protocol/kept-versions.ts";
 import {
   abortRollout,
   beginPublish,
@@ -280,7 +281,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
           this.#update(ctx);
         },
         standalone: ({ call, version, past }) => {
-          room.standaloneHistory = [...room.standaloneHistory, version];
+          room.standaloneHistory = [...room.standaloneHistory, version].slice(-keepOf(ctx.world.config));
           room.pastVersions = [...room.pastVersions, ...past];
           room.firstPublishedAlone ??= version.version;
           onPublished(room, call, { ...version, ...splitComment(version.comment) }, ctx);

@@ -69,6 +69,12 @@ test("PO-130 a start loads 20 versions, and the further ones serve for a diff an
   expect(rollBack(bolt, 7, true)).toMatchObject({ setbacks: ["withdrawn"] });
 });
 
+test("a standalone server lists all versions without a restart too, and has only the kept ones in its history", () => {
+  const { bolt } = standalone(25, 30);
+  expect(versionsAt(bolt).map(({ version }) => version)).toEqual(range(1, 30));
+  expect(bolt.machine.image().rooms.policy.standaloneHistory.map(({ version }) => version)).toEqual(range(6, 30));
+});
+
 test("a standalone server lists every version after a restart, also those that it keeps no longer", () => {
   const { bolt } = standalone(25, 30);
   for (const newest of [30, 31, 32]) {
