@@ -27,8 +27,8 @@ export interface MutantReport {
   readonly seeds_changed: number | null;
   /** Mutants with which it failed seeds that neither fails alone. It did not play the seeds that they got. */
   readonly took_turns_with: readonly string[];
-  /** Whether it was found, or a run with it alone was seen to have another fingerprint. */
-  readonly changes_run: boolean;
+  /** Whether it was found, or a run with it alone had another fingerprint. Null for a survivor without a switch. */
+  readonly changes_run: boolean | null;
   /** Only if it survived the seeds: in how many written scenarios it made a difference, and the one that it failed. */
   readonly scenarios_changed?: number;
   readonly scenario?: string;
@@ -60,7 +60,7 @@ export function mutantReport(
     seeds_reached: functions.has(mutant) ? score.reached : null,
     seeds_changed: site === undefined || site.rule === "left out" ? null : score.struck.length,
     took_turns_with: [...score.rivals].map((rival) => rival.name),
-    changes_run: score.changesRun,
+    changes_run: score.changesRun || (functions.has(mutant) ? false : null),
   };
 }
 
@@ -73,7 +73,7 @@ export function withWritten(report: MutantReport, score: Score, files: readonly 
     result: resultOf(score),
     oracle: found?.oracle ?? null,
     text: found?.text ?? null,
-    changes_run: report.changes_run || changesRun,
+    changes_run: changesRun || report.changes_run,
     scenarios_changed: struck.length,
     ...(scenario !== undefined && { scenario }),
   };
@@ -84,11 +84,15 @@ function resultOf({ found }: Score): MutantReport["result"] {
   return found.oracle === null || found.oracle === "hang" || found.oracle === "exception" ? "broken" : "killed";
 }
 
-/** A bug that changes no run cannot be found, and one that throws or hangs says nothing about the oracles. */
+/**
+ * A bug that changes no run cannot be found, and one that throws or hangs says nothing about the oracles. A survivor of
+ * which that is not known counts as missed.
+ */
 export function summaryText(reports: readonly MutantReport[]): string {
   const killed = reports.filter(({ result }) => result === "killed").length;
-  const findable = killed + reports.filter(({ result, changes_run }) => result === "survived" && changes_run).length;
-  const rest = killed === reports.length ? "" : `; ${killed} of the ${findable} that change a run and are not broken`;
+  const findable =
+    killed + reports.filter(({ result, changes_run }) => result === "survived" && changes_run !== false).length;
+  const rest = findable === reports.length ? "" : `; ${killed} of the ${findable} that change a run and are not broken`;
   return `${killed} of ${reports.length} killed${rest}`;
 }
 
@@ -117,7 +121,8 @@ function survivorLines(report: MutantReport): string[] {
   if (report.depth !== undefined) return [report.bug];
   const { scenarios_changed: changed, changes_run: changesRun } = report;
   const written = changed === undefined ? [] : [`made a difference in ${countText(changed, "written scenario")}`];
-  return [report.bug, reachText(report), ...written, changesRun ? "changes a run" : "changed no run", ...rivals];
+  const effect = changesRun === null ? [] : [changesRun ? "changes a run" : "changed no run"];
+  return [report.bug, reachText(report), ...written, ...effect, ...rivals];
 }
 
 function reachText({ seeds_reached: reached, seeds_changed: changed }: MutantReport): string {

@@ -85,7 +85,10 @@ export async function tryWritten(
   files: readonly ScenarioFile[],
 ): Promise<ReadonlyMap<Mutant, MutantReport>> {
   const build = await commonBuild(root, [...survivors.keys()]);
-  if (build === null) return new Map();
+  if (build === null) {
+    process.stderr.write("The survivors do not compile together, so no written scenario was played.\n");
+    return new Map();
+  }
   const { search, player, switched } = build;
   const planted = search.unfound();
   const playOf = (at: number): Play => {

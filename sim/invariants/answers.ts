@@ -1,7 +1,7 @@
 /**
  * Checks that a bolt answers every request of an operator, a peer or an agent within a stated time (I24). The time
- * starts anew whenever the bolt cannot go on: while it is slow, or waits long for its disk, or for a transfer
- * from or to it.
+ * starts anew whenever the bolt cannot go on: while it is slow, or waits long for its disk, for a transfer from or to
+ * it, or for the silent agents of a push.
  */
 import type { AnyRequest, Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { SimProcess } from "../world/process.ts";
@@ -9,18 +9,23 @@ import type { End, Oracle, Stage } from "./oracle.ts";
 
 /** The time that the driver gives an operator's request. Peers and agents wait less. */
 const answerWithinUs = 30_000_000;
-/** A ticket or a transfer that takes longer holds the bolt up. */
+/** A wait that takes longer holds the bolt up. */
 const briefUs = 1_000_000;
 
 /** What is open in one process. */
 interface Open {
   readonly epoch: number;
   readonly requests: Map<number, { readonly request: AnyRequest; readonly atUs: number }>;
-  /** When each began: tickets by their numbers, and transfers by the negative of theirs. */
+  /** When each began: tickets by their numbers, and calls by the negative of theirs. */
   readonly waits: Map<number, number>;
   /** The last moment at which the process was held up, and its number of pauses then. */
   heldUpUs: number;
   pauses: number;
+}
+
+/** A push to a large fleet gives the other bolts more time. */
+function mayBeLong({ isTransfer, timeout }: Extract<Effect, { type: "call" }>): boolean {
+  return isTransfer === true || timeout >= answerWithinUs;
 }
 
 export class Answers implements Oracle {
@@ -49,7 +54,8 @@ export class Answers implements Oracle {
     }
     for (const effect of effects) {
       if (effect.type === "respond") open.requests.delete(effect.call);
-      else if (effect.type === "call" && effect.isTransfer === true) open.waits.set(-effect.call, nowUs);
+      else if (effect.type === "push" || (effect.type === "call" && mayBeLong(effect)))
+        open.waits.set(-effect.call, nowUs);
       else if ("ticket" in effect) open.waits.set(effect.ticket, nowUs);
     }
   }

@@ -7,11 +7,12 @@
  *
  *   duty    when
  *   halt    more machines of a wave have failed, or are silent without a budget, than the plan tolerates
- *   halt    more machines than the budget for silence takes have stayed silent, while the links were fine
- *   pause   more machines are suspect, as failed or as silent, than that budget takes
+ *   halt    more have stayed silent than the budget for silence and the tolerance take, while the links were fine
+ *   pause   more are suspect as failed, or as silent, than the budget of that kind and the tolerance take
  *   pause   a role has lost more ephemeral machines than it may (losses.ts)
  *
- * A duty that has stood for `#graceUs` must show in the bolt's status, and from then on no machine gets the version.
+ * A duty that has stood for `#graceUs` must show in the bolt's status. From then on no machine gets the version,
+ * except what `onGiven` allows.
  */
 import type { RolloutBrief } from "../../../src/core/protocol/rollouts.ts";
 import type { SimProcess } from "../../world/process.ts";

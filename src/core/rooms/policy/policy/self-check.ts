@@ -22,7 +22,6 @@ export function checkPolicy(room: PolicyRoom, awaited: AwaitedBy<PolicyContinuat
     written: (atStart) =>
       readingsOf<PolicyState>(room, atStart, {
         policies: ({ held }) => held,
-        files: (of) => of.files.held,
         "files of policies": (of) => mapOver(room.held.keys(), (tree) => of.files.named.get(tree)),
         authors: ({ authors: { held } }) => held && [held.list, held.number, held.id, held.isOn, held.lists],
         base: ({ base, held }) => (held.size === 0 ? null : base),

@@ -3,7 +3,8 @@
  *
  * A cloud ends machines all day, but it also ends those that a version has broken. The difference shows in the other
  * machines of the same role (the same token pattern): under a good version most of them finish their bake. So a role
- * has an allowance of losses, which grows with its finished bakes. The first line that fits gives the verdict:
+ * has an allowance of losses, which grows with its finished bakes. Under a plan with budgets, each such machine gets a
+ * `Verdict` (below), unless it is held, exempt, excused or was removed after its bake. The first line that fits counts:
  *
  *   the machine that is gone                                       verdict
  *   was at the first boot that tests its role                      pending while it may be rebooting, then unexcused

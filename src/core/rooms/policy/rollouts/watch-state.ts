@@ -7,9 +7,9 @@
  *   proving  owes one more good check-in            waits                   healthy; baking if a run fails or restarts
  *   healthy  has come through                       may pass                baking if a run fails or restarts a service
  *   away     is offline, within a budget            counts it as suspect    silent, lost; baking when it is heard
- *   silent   is offline, beyond any budget          counts it as trouble    lost; baking when it is heard
- *   lost     is ephemeral, and excused (losses.ts)  does not count it       baking when it is heard
- *   failed   has a failure that lasts or repeats    counts it as trouble    baking at a resume, or with another version
+ *   silent   is offline, beyond any budget          counts it as trouble    lost; away if room returns; baking if heard
+ *   lost     is ephemeral, and excused (losses.ts)  does not count it       baking if heard, or left without substitute
+ *   failed   has a failure that lasts or repeats    counts it as trouble    baking or away, at a resume or new version
  *
  * The first three become `away` when the machine goes offline, and any phase can become `failed`. A suspect pauses the
  * rollout once there are too many; trouble halts it once the plan's tolerance is used up.
