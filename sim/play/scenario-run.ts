@@ -212,7 +212,8 @@ export class ScenarioRun {
     const genesis = by.bolt()?.roster.view().genesis ?? null;
     const { processes } = this.world;
     const promise = (what: string, row: RowId | null, admits: BoltId | null): void => {
-      if (row === null) return;
+      // A dry run may name the row of an earlier order, but waits for no other bolt.
+      if (row === null || ("dryRun" in answer && answer.dryRun)) return;
       const holders = isOnSecondDisk(answer, by, processes) ? holdersOf(row, by, processes) : null;
       this.checker.facts.acknowledge({ what: `${what} on ${by.name}`, by, genesis, row, admits, holders });
     };
