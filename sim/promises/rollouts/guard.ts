@@ -163,7 +163,7 @@ export class Guards implements Judge {
     const { spell } = watched;
     if (!spell || spell.mayBeOver || reply.guard !== undefined) return;
     const given = reply.type === "same" ? request.fingerprint : reply.catalog?.fingerprint;
-    if (given === spell.before?.fingerprint) return;
+    if (spell.before !== null && given === spell.before.fingerprint) return;
     const served = by.servedPolicy();
     const isKnown =
       served !== null && (served.plan !== undefined || fingerprintFor(served, machine.hostname) === given);
