@@ -43,10 +43,17 @@ export function onLeftoverHeard(
   state.roundAt ??= after(now, saveDelay);
 }
 
-/** Called when a rollout begins. A machine that has left this bolt meanwhile was heard by another one. */
-export function inheritLeftovers({ state, machines }: RolloutsRoom): void {
+/** Drops the leftovers of machines that have left this bolt. Those were heard by another one, or are forgotten. */
+export function pruneLeftovers({ state, machines }: RolloutsRoom): void {
   if (state.progress?.hasLeftovers !== true) return;
+  for (const watch of state.watches.values()) if (machines.get(watch.envoy) === undefined) dropWatch(state, watch);
+}
+
+/** Called when a rollout begins. */
+export function inheritLeftovers(room: RolloutsRoom): void {
+  const { state } = room;
+  if (state.progress?.hasLeftovers !== true) return;
+  pruneLeftovers(room);
   delete state.progress.hasLeftovers;
   state.isProgressDirty = true;
-  for (const watch of state.watches.values()) if (machines.get(watch.envoy) === undefined) dropWatch(state, watch);
 }

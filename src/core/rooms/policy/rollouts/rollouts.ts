@@ -43,7 +43,7 @@ import { noteUnheard } from "./hurt.ts";
 import { carryOver, isHeld, letsWavePass, onCheckIn, onRun } from "./judging.ts";
 import { isSuspect, onForgotten, onSignedOff } from "./leavers.ts";
 import { boltsToAsk, listMissing, missingHere, missingInFleet, takeLists } from "./left-out.ts";
-import { inheritLeftovers, keepLeftovers, onLeftoverHeard } from "./leftovers.ts";
+import { inheritLeftovers, keepLeftovers, onLeftoverHeard, pruneLeftovers } from "./leftovers.ts";
 import { cannotRead, isNewcomer, offerFor, startsOnCandidate } from "./offer.ts";
 import { takeOrder } from "./orders.ts";
 import { onSigned, ownRoles, reportsOf, takeReports, takeRoles, tellOwn } from "./reports.ts";
@@ -101,6 +101,8 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     return {
       start: () => {
         if (state.hasUnreadWatch) ctx.emit({ type: "memory-lost" });
+        // A forgotten machine's record leaves the disk one commit before its watch.
+        pruneLeftovers(room);
         // The served version is known to be a candidate only after the start, so watches that are left over wait for that.
         if (state.pages.length > 0) roundSoon(state, world);
       },
