@@ -1,5 +1,6 @@
 name: a rollout begins while its canary is away
 about: The disk names the rollout before any machine has it, or a start would take it for a successor once more.
+catches: new-rollout-is-not-stored
 bolts: {count: 2, tier1: 5s, checkin: 10s}
 settle: 2m
 steps:

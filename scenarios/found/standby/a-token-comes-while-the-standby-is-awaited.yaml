@@ -1,5 +1,6 @@
 name: a token comes while the standby is awaited
 about: The primary stores the token of another bolt all the same, since it is news only once.
+catches: token-is-not-stored-without-standby
 bolts: {count: 3, tier1: 5s, each: {b1: {peers: {standby: b2, sync: one}}}}
 settle: 2m
 allow_refusals: true

@@ -21,7 +21,7 @@ const { files } = openScenarios([join(shippedFolder(), "found")]);
 const { files: outcomes } = openScenarios([join(shippedFolder(), "outcomes")]);
 const named = new Set([...files, ...outcomes].flatMap(({ scenario }) => scenario.catches ?? []));
 const { mutants: mended, problems } = readCatalog(join(root, "test/support/mended-bugs.yaml"), root);
-const planted = ["budgets", "roles", "outcomes"].flatMap(
+const planted = ["budgets", "roles", "outcomes", "self-checks"].flatMap(
   (name) => readCatalog(join(root, `sim/mutants/${name}.yaml`), root).mutants,
 );
 const mutants = [...mended, ...planted.filter(({ name }) => named.has(name))];
