@@ -7,6 +7,7 @@ import { isServed, type AgentReply, type AgentRequest } from "../../../src/core/
 import type { AppliedRun } from "../../../src/core/fleet-model/run.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import { pushLimits, type PushAnswer, type PushRequest, type PushSelection } from "../../../src/core/protocol/push.ts";
+import { always } from "../../world/calm.ts";
 import type { AgentAct } from "../../world/context.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -55,6 +56,8 @@ export class Pushes implements Judge {
   readonly #owed = new Map<SimEnvoy, readonly Owed[]>();
   /** The machines that have refused a version, which a rollout may push without an order. */
   readonly #refusers = new Set<SimEnvoy>();
+  /** Whether an order may have taken a machine or its bolt out of the fleet. */
+  #mayHaveRemoved = false;
 
   constructor(scene: Scene, publications: Publications) {
     this.#scene = scene;
@@ -63,6 +66,7 @@ export class Pushes implements Judge {
 
   onRequest(sent: SentRequest): void {
     const { request } = sent;
+    if (/take-out|ban|remov|leave|takeover|promote|return/u.test(request.type)) this.#mayHaveRemoved = true;
     if (request.type !== "push") return;
     if (!request.dryRun) this.#orders.push({ sent, choice: request.choice });
     const envoys = this.#scene.world.envoys.slice(0, followedMax);
@@ -216,25 +220,38 @@ export class Pushes implements Judge {
     if (new Set(report.envoys.map(({ envoy }) => envoy)).size < report.envoys.length)
       return fail("lists a machine twice");
     if (dryRun && report.counts.delivered > 0) return fail("is delivered, although it is a dry run");
-    if (report.envoys.length >= pushLimits.listed) return;
-    for (const result of ["delivered", "queued", "unreachable"] as const) {
+    const isCut = report.envoys.length >= pushLimits.listed;
+    for (const result of isCut ? [] : (["delivered", "queued", "unreachable"] as const)) {
       if (report.envoys.filter((one) => one.result === result).length !== report.counts[result])
         return fail(`counts other machines as ${result} than it lists`);
     }
-    const isCalm = this.#scene.world.calm.holdsSince(sent.sentUs, "fleet");
-    if (!this.#scene.judges("P2 a push leaves no machine out", isCalm)) return;
-    for (const [envoy, { placement, hostname, isServed }] of before) {
+    const { world } = this.#scene;
+    const isCalm = world.calm.holdsSince(sent.sentUs, "fleet");
+    // Moves and delays are no excuse if all bolts have answered.
+    const isWhole =
+      bolt === null &&
+      missing.length === 0 &&
+      !this.#mayHaveRemoved &&
+      world.calm.isClear(always, "fleet", ({ scope, cause }) => scope !== "move" && cause !== "delay");
+    if (!this.#scene.judges("P2 a push leaves no machine out", isCalm || isWhole)) return;
+    let chosen = 0;
+    for (const [envoy, { placement, hostname, isServed, isAtHome }] of before) {
       const isAsked = placement !== null && (bolt === null || bolt === placement.owner);
-      const isHere = isAsked && this.#scene.world.byId(placement.owner)?.genesis() === sent.to.genesis();
+      const isHere = isAsked && world.byId(placement.owner)?.genesis() === sent.to.genesis();
+      const isSame = !envoy.departures.hasAnySince(0) && envoy.saved?.receipt.message.hostname === hostname;
       if (
         !isServed ||
         !isHere ||
+        !(isCalm || (isAtHome && isSame)) ||
         missing.some((one) => one.bolt === placement.owner) ||
         !chooses(choice, envoy.id, hostname)
       )
         continue;
-      if (!report.envoys.some((one) => one.envoy === envoy.id)) return fail(`leaves out ${hostname}`);
+      chosen++;
+      if (!isCut && !report.envoys.some((one) => one.envoy === envoy.id)) return fail(`leaves out ${hostname}`);
     }
+    const { delivered, queued, unreachable } = report.counts;
+    if (delivered + queued + unreachable < chosen) fail(`counts fewer than the ${chosen} machines that were chosen`);
   }
 
   #stateOf(envoy: SimEnvoy, known: ReadonlySet<string>): Before {

@@ -38,10 +38,12 @@ export interface PushOrder {
   readonly choice: PushSelection;
   /** Only counts the chosen envoys. */
   readonly dryRun: boolean;
-  /** The same in all requests for one order of an operator; absent from 0.6.0. */
+  /** The same in all requests for one order to all bolts; absent from 0.6.0. */
   readonly id?: string | undefined;
   /** How often it has followed its envoys to another bolt. */
   readonly hops?: number | undefined;
+  /** Only asks which of the named envoys the bolt has not counted for this id. It reports those as `unknown`. */
+  readonly isQuestion?: true | undefined;
 }
 
 /** `unreached`: the bolts to which envoys were handed over, and which did not take the push for them. */

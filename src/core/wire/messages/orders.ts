@@ -19,6 +19,7 @@ import {
   oneOf,
   optional,
   text,
+  trueOrAbsent,
   uint32,
 } from "../fields.ts";
 import { UpgradeState } from "../gen/parts_pb.ts";
@@ -92,6 +93,7 @@ export const push: Codec<Request<"push">, wire.Push> = codec(wire.PushSchema, {
   dryRun: flag,
   id: optional(text(64)),
   hops: optional(uint32),
+  isQuestion: trueOrAbsent,
 });
 
 const pushedEnvoy: Codec<PushedEnvoy, wire.PushedEnvoy> = codec(wire.PushedEnvoySchema, {

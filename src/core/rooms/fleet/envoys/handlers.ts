@@ -202,6 +202,7 @@ export function replyHandlers(room: EnvoysRoom, ctx: EnvoysContext): Outcomes["c
         if (question.order) handOver.answerReassigned(question.order.caller, question.order.record, false, ctx);
       },
       pushed: ({ job, envoy }, outcome) => pushes.onPushTried(room, job, envoy, outcome.ok, ctx),
+      "push-asked": (asked, outcome) => pushes.onPushAsked(room, asked, outcome, ctx),
       "push-passed": (passed, outcome) => pushes.onPushPassed(room, passed, outcome, ctx),
     },
     gathered: {

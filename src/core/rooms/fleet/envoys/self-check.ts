@@ -104,8 +104,8 @@ function written(image: EnvoysState, atStart: EnvoysState): Pairs {
   return readingsOf(image, atStart, {
     presence: ({ served }) =>
       new Map(
-        served.envoys.flatMap(({ envoy, isOffline, hasSignedOff }) =>
-          dirty.has(envoy) ? [] : [[envoy, { isOffline, hasSignedOff }]],
+        served.envoys.flatMap(({ envoy, isOffline, isPushed, hasSignedOff }) =>
+          dirty.has(envoy) ? [] : [[envoy, { isOffline, isPushed, hasSignedOff }]],
         ),
       ),
     "hand-overs": ({ handed }) =>

@@ -271,7 +271,8 @@ export interface EnvoysContinuations {
     | RunContinuations["call"]
     | { readonly type: "taken-out"; readonly bolt: BoltId; readonly job: TakeOutJob }
     | { readonly type: "pushed"; readonly job: number; readonly envoy: EnvoyId }
-    | { readonly type: "push-passed"; readonly job: number; readonly bolt: BoltId; readonly envoys: readonly EnvoyId[] }
+    | (PushPage & { readonly type: "push-passed" })
+    | (PushPage & { readonly type: "push-asked" })
     | RemovalContinuations["call"];
   readonly load: RunContinuations["load"] | CopyContinuation;
   readonly gather: FanOutPurpose;
@@ -493,6 +494,12 @@ export interface SendingAway {
   dueAt: Micros;
 }
 
+/** The envoys of a job that another bolt was called about. */
+type PushPage = { readonly job: number; readonly bolt: BoltId; readonly envoys: readonly EnvoyId[] };
+
+/** What is remembered for a while, the oldest first. */
+export type Lately<Key, Value> = Map<Key, { readonly value: Value; readonly until: Micros }>;
+
 /** All pushes: jobs by number. */
 export interface PushState {
   next: number;
@@ -500,13 +507,24 @@ export interface PushState {
   /** Envoys whose push is being stored. */
   readonly storing: Set<EnvoyId>;
   /** For the ids of the latest orders, the envoys that this bolt has counted. */
-  readonly taken: Map<string, Set<EnvoyId>>;
+  readonly taken: Lately<string, Set<EnvoyId>>;
+  /** The envoys that this bolt has stopped listing, and those that were offered to it, each with the other bolt. */
+  readonly gone: Lately<EnvoyId, BoltId>;
+  readonly come: Lately<EnvoyId, BoltId>;
   /** Null unless this bolt has just learned of its removal. */
   sendingAway: SendingAway | null;
 }
 
 export function noPushes(): PushState {
-  return { next: 1, jobs: new Map(), storing: new Set(), taken: new Map(), sendingAway: null };
+  return {
+    next: 1,
+    jobs: new Map(),
+    storing: new Set(),
+    taken: new Map(),
+    gone: new Map(),
+    come: new Map(),
+    sendingAway: null,
+  };
 }
 
 /** Pause before a drain or a rebalance tries an envoy again. */

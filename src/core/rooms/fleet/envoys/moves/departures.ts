@@ -16,7 +16,7 @@ import { after, micros, ofMs, type Micros } from "../../../../kernel/time.ts";
 import type { HandedOverEnvoy } from "../../../../protocol/moving.ts";
 import { runsEarlierRelease } from "../../../../roster/releases.ts";
 import type { CallOutcome } from "../../../context.ts";
-import { hasPush } from "../push/push.ts";
+import { hasPush, remember } from "../push/push.ts";
 import { countAbsent } from "../records/absent.ts";
 import { arrivedState } from "../records/placement-transitions.ts";
 import { writeRecords } from "../records/record-writer.ts";
@@ -99,6 +99,7 @@ function release(room: EnvoysRoom, envoy: EnvoyId, bolt: BoltId, now: Micros): v
   if (row === undefined || record === undefined) return;
   forgetRow(room, envoy);
   room.handed.leaving.set(envoy, { row, isAnnounced: false });
+  remember(room.pushes.gone, envoy, bolt, now);
   announce(room, bolt, now);
   recount(room, record);
 }

@@ -23,7 +23,7 @@ import { whyNoWrites } from "../../../storage.ts";
 import { awaitPromises, isMovable } from "./arrivals.ts";
 import { findEnvoy } from "../records/ledger.ts";
 import { arrivedState, handedOverRecord, offeredIn, offerOf, onOffer } from "../records/placement-transitions.ts";
-import { hasPush } from "../push/push.ts";
+import { hasPush, remember } from "../push/push.ts";
 import { isFull, mustWait, writeRecord } from "../records/record-writer.ts";
 import * as refusals from "../refusals.ts";
 import {
@@ -175,6 +175,7 @@ export function takeOffer(
     return ctx.respond(call, { type: "superseded", by: reaction.by, receipt: reaction.receipt });
   }
   awaitPromises(room, ctx.world);
+  remember(room.pushes.come, offered.envoy, from, ctx.world.now);
   if (reaction.write === null) return ctx.respond(call, { type: "accepted" });
   writeRecord(room, reaction.write, true, { type: "took", call }, ctx);
 }

@@ -7,20 +7,22 @@
  *
  * A job has no time limit: each page ends within the time that an agent has to acknowledge.
  *
- * The agent of an envoy that is handed over may never ask here again, so its push is passed on to the target. That bolt
- * may have the same order from the operator, and by the order's id pushes and counts the envoy once.
+ * The agent of an envoy that is handed over may never ask here again, so its push is passed on to the target. An order
+ * for all bolts reaches the two at different times, and an envoy may move in between. So the source also passes on what
+ * it has let go lately, and the target asks which of its latest envoys the source has taken. By the order's id, each
+ * envoy is pushed and counted once.
  *
  * A request for one bolt is carried out there. One for envoys by name or pattern goes to all members, because only the
  * bolt that serves an envoy knows that; the operator is answered when all have replied.
  */
 import { boltGone } from "../../../../fleet-model/agent.ts";
-import type { EnvoyRecord } from "../../../../fleet-model/record.ts";
+import { isUnderway, type EnvoyRecord } from "../../../../fleet-model/record.ts";
 import { assertNever } from "../../../../kernel/assert.ts";
 import { append } from "../../../../kernel/collections.ts";
 import { cover } from "../../../../kernel/coverage.ts";
 import type { BoltId, EnvoyId } from "../../../../kernel/id.ts";
 import type { Refusal, RefusalCode } from "../../../../kernel/refusal.ts";
-import { ofMs, toMs, type Micros } from "../../../../kernel/time.ts";
+import { after, ofMs, toMs, type Micros } from "../../../../kernel/time.ts";
 import { matches, parsePattern } from "../../../../pattern/glob.ts";
 import type { AdminRequest } from "../../../../protocol/admin.ts";
 import type { StoreFailure } from "../../../../protocol/durable.ts";
@@ -51,6 +53,7 @@ import {
   type EnvoysRoom,
   type EnvoysContinuation,
   type EnvoysContext,
+  type Lately,
   type PushCaller,
   type PushJob,
   type OperatorCaller,
@@ -58,7 +61,7 @@ import {
 import type { FleetWorld } from "../../world.ts";
 
 type StoredPage = Extract<EnvoysContinuation, { type: "push-stored" }>;
-type PassedPage = Extract<EnvoysContinuation, { type: "push-passed" }>;
+type PassedPage = Extract<EnvoysContinuation, { type: "push-passed" | "push-asked" }>;
 
 /** Time for an agent to acknowledge. */
 export const pushTimeout: Micros = ofMs(5_000);
@@ -66,35 +69,90 @@ export const pushTimeout: Micros = ofMs(5_000);
 const pageMax = 500;
 /** Time for another bolt to store a push that is passed on, and to wait for its agents. */
 const passTimeout = ofMs(8_000);
-/** The orders whose envoys are remembered. One that is forgotten too early may push a moving envoy twice. */
-const ordersMax = 4;
+/** Orders and moves are remembered for longer than an order takes to reach a bolt. */
+const memory = ofMs(60_000);
+
+/** Remembers an order or a move for a while. */
+export function remember<Key, Value>(lately: Lately<Key, Value>, key: Key, value: Value, now: Micros): void {
+  lately.delete(key);
+  lately.set(key, { value, until: after(now, memory) });
+}
+
+function forgetOld({ pushes }: EnvoysRoom, now: Micros): void {
+  for (const lately of [pushes.taken, pushes.gone, pushes.come] as Lately<unknown, unknown>[])
+    for (const [key, { until }] of lately) {
+      if (until > now && (lately !== pushes.taken || lately.size <= pushLimits.jobs)) break;
+      lately.delete(key);
+    }
+}
 
 /** Starts a push of envoys that this bolt lists. */
 export function push(room: EnvoysRoom, caller: PushCaller, order: PushOrder, ctx: EnvoysContext): void {
+  const { id, hops = 0 } = order;
+  const { jobs, come } = room.pushes;
+  forgetOld(room, ctx.world.now);
+  if (order.isQuestion && order.choice.type === "names") {
+    const taken: ReadonlySet<string> = takenFor(room, order);
+    const unknown = order.choice.names.filter((envoy) => !taken.has(envoy));
+    return answerPush(room, caller, { ...emptyPushReport, unknown }, true, ctx);
+  }
   const noWrites = whyNoWrites(ctx.world);
   if (noWrites !== null) return refusePush(caller, noWrites, ctx);
-  if (room.pushes.jobs.size >= pushLimits.jobs) return refusePush(caller, refusals.busy, ctx);
+  // What is passed on counts against the limit of the bolt that has the order.
+  const isFull = hops === 0 && [...jobs.values()].filter((job) => !job.order.hops).length >= pushLimits.jobs;
+  if (isFull || hops > pushLimits.hops) return refusePush(caller, refusals.busy, ctx);
   const { left, unknown } = chosenBy(room, order);
   const job: PushJob = {
     caller,
     order,
-    left,
+    left: [],
     underway: 0,
     counts: { delivered: 0, queued: 0, unreachable: 0 },
     envoys: [],
     unknown,
     unreached: new Set(),
   };
-  const { taken } = room.pushes;
-  if (order.id !== undefined && !taken.has(order.id)) taken.set(order.id, new Set());
-  for (const id of [...taken.keys()].slice(0, -ordersMax)) taken.delete(id);
   const number = room.pushes.next++;
-  room.pushes.jobs.set(number, job);
+  jobs.set(number, job);
+  const arrivals = new Map<BoltId, EnvoyId[]>();
+  for (const envoy of left) {
+    const source = id === undefined || hops > 0 ? undefined : come.get(envoy)?.value;
+    if (source !== undefined && ctx.world.links.has(source)) append(arrivals, source, envoy);
+    else job.left.push(envoy);
+  }
+  callAbout(arrivals, "push-asked", number, job, ctx);
   takeNextPage(room, number, job, ctx);
+}
+
+/** The envoys that this bolt has counted for the order. */
+function takenFor({ pushes }: EnvoysRoom, { id }: PushOrder): Set<EnvoyId> {
+  return (id === undefined ? undefined : pushes.taken.get(id)?.value) ?? new Set();
+}
+
+/** Passes the order on for these envoys, or asks about them. A question is a dry run to a bolt that knows none. */
+function callAbout(
+  byBolt: ReadonlyMap<BoltId, readonly EnvoyId[]>,
+  type: PassedPage["type"],
+  number: number,
+  job: PushJob,
+  ctx: EnvoysContext,
+): void {
+  const { id, dryRun, hops = 0 } = job.order;
+  const how = type === "push-asked" ? ({ dryRun: true, isQuestion: true } as const) : { dryRun, hops: hops + 1 };
+  for (const [bolt, all] of byBolt) {
+    cover("a push met a hand-over");
+    job.underway += all.length;
+    for (let from = 0; from < all.length; from += pushLimits.names) {
+      const envoys = all.slice(from, from + pushLimits.names);
+      const request = { type: "push", choice: { type: "names", names: envoys }, id, ...how } as const;
+      ctx.call({ bolt }, request, passTimeout, { type, forCall: job.caller.call, job: number, bolt, envoys });
+    }
+  }
 }
 
 /** Goes on with all jobs that have a page to store. */
 export function continuePushes(room: EnvoysRoom, ctx: EnvoysContext): void {
+  forgetOld(room, ctx.world.now);
   for (const [number, job] of room.pushes.jobs) if (isReady(job)) takeNextPage(room, number, job, ctx);
 }
 
@@ -154,50 +212,56 @@ export function onPushTried(
 
 /** Takes the next page of a job: stores the pushes of its own envoys, and passes on those of the others. */
 function takeNextPage(room: EnvoysRoom, number: number, job: PushJob, ctx: EnvoysContext): void {
-  const { id, dryRun, hops = 0 } = job.order;
-  const taken = id === undefined ? undefined : room.pushes.taken.get(id);
+  const taken = takenFor(room, job.order);
+  if (job.order.id !== undefined) remember(room.pushes.taken, job.order.id, taken, ctx.world.now);
   const own: EnvoyId[] = [];
   const handed = new Map<BoltId, EnvoyId[]>();
   for (const envoy of job.left.splice(-limitOf(ctx.world.config, "envoy-page", pageMax)).reverse()) {
     const record = pushable(room, envoy);
-    if (record === undefined || taken?.has(envoy) === true || !isChosen(job.order.choice, record)) continue;
-    job.underway++;
+    if (record === undefined || taken.has(envoy) || !isChosen(job.order.choice, record)) continue;
     if (record.state.type === "moved") append(handed, record.state.to.owner, envoy);
     else own.push(envoy);
   }
-  for (const envoy of own) taken?.add(envoy);
-  for (const [bolt, all] of handed) {
-    cover("a push met a hand-over");
-    for (let from = 0; from < all.length; from += pushLimits.names) {
-      const envoys = all.slice(from, from + pushLimits.names);
-      const request = { type: "push", choice: { type: "names", names: envoys }, dryRun, id, hops: hops + 1 } as const;
-      ctx.call({ bolt }, request, passTimeout, {
-        type: "push-passed",
-        forCall: job.caller.call,
-        job: number,
-        bolt,
-        envoys,
-      });
-    }
-  }
+  for (const envoy of own) taken.add(envoy);
+  job.underway += own.length;
+  callAbout(handed, "push-passed", number, job, ctx);
   storePage(room, number, job, own, ctx);
 }
 
-/** Counts what the target has reported. A push that it has not taken is stored here, in case the agent still comes. */
+/** Goes on with the envoys that their source has not taken, or may not have. */
+export function onPushAsked(room: EnvoysRoom, asked: PassedPage, outcome: CallOutcome, ctx: EnvoysContext): void {
+  const job = room.pushes.jobs.get(asked.job);
+  if (job === undefined) return;
+  const report = reportIn(outcome);
+  job.underway -= asked.envoys.length;
+  job.left.push(...asked.envoys.filter((envoy) => report?.unknown.includes(envoy) ?? true));
+  answerIfDone(room, asked.job, job, ctx);
+}
+
+/**
+ * Counts what the target has reported. A push that it has not taken is stored here, in case the agent still comes. One
+ * that is offline will, but any other may be on its way to the target.
+ */
 export function onPushPassed(room: EnvoysRoom, passed: PassedPage, outcome: CallOutcome, ctx: EnvoysContext): void {
   const job = room.pushes.jobs.get(passed.job);
   if (job === undefined) return;
-  const report: BoltPushReport =
-    outcome.ok && outcome.reply.type === "pushed"
-      ? outcome.reply.report
-      : { ...emptyPushReport, unknown: passed.envoys };
-  const left = passed.envoys.filter((envoy) => report.unknown.includes(envoy) && pushable(room, envoy) !== undefined);
+  const answer = reportIn(outcome);
+  const report: BoltPushReport = answer ?? { ...emptyPushReport, unknown: passed.envoys };
+  const left = passed.envoys.filter((envoy) => {
+    const state = pushable(room, envoy)?.state;
+    return report.unknown.includes(envoy) && state !== undefined && (state.type !== "moved" || isUnderway(state));
+  });
   job.underway -= passed.envoys.length - left.length;
   for (const result of ["delivered", "queued", "unreachable"] as const) job.counts[result] += report.counts[result];
   job.envoys.push(...report.envoys.slice(0, pushLimits.listed - job.envoys.length));
   for (const bolt of report.unreached ?? []) job.unreached.add(bolt);
-  if (left.length > 0) job.unreached.add(passed.bolt);
+  const mayBeSentOn = left.some((envoy) => room.handed.unlisted.get(envoy)?.reachability === "online");
+  if (answer === null || mayBeSentOn) job.unreached.add(passed.bolt);
   storePage(room, passed.job, job, left, ctx);
+}
+
+function reportIn(outcome: CallOutcome): BoltPushReport | null {
+  return outcome.ok && outcome.reply.type === "pushed" ? outcome.reply.report : null;
 }
 
 function storePage(room: EnvoysRoom, number: number, job: PushJob, envoys: EnvoyId[], ctx: EnvoysContext): void {
@@ -228,26 +292,25 @@ function answerIfDone(room: EnvoysRoom, number: number, job: PushJob, ctx: Envoy
 }
 
 /** The candidates of a job in reverse order, for the last one is taken first. */
-function chosenBy(
-  room: EnvoysRoom,
-  { choice, hops = 0 }: PushOrder,
-): { readonly left: EnvoyId[]; readonly unknown: string[] } {
-  if (choice.type !== "names")
-    return { left: [...room.ledger.heldEnvoys(), ...[...room.served.absent().keys()].sort()].reverse(), unknown: [] };
+function chosenBy(room: EnvoysRoom, order: PushOrder): { readonly left: EnvoyId[]; readonly unknown: string[] } {
+  const { choice, id, hops = 0 } = order;
+  const { ledger, served } = room;
+  const gone = id === undefined ? null : room.pushes.gone;
+  if (choice.type !== "names") {
+    const all = new Set([...(gone?.keys() ?? []), ...ledger.heldEnvoys(), ...[...served.absent().keys()].sort()]);
+    return { left: [...all].reverse(), unknown: [] };
+  }
+  // A push that was passed on shows that the source has let the envoy go, so a promise is enough for it.
+  const isCandidate = ({ envoy, state }: EnvoyRecord): boolean =>
+    hops > 0 || state.type === "held" || served.absent().has(envoy) || gone?.has(envoy) === true;
   const left = new Set<EnvoyId>();
   const unknown: string[] = [];
   for (const name of choice.names) {
-    const found = findEnvoy(room.ledger, name);
-    if (found.ok && isCandidate(room, found.value, hops)) left.add(found.value.envoy);
+    const found = findEnvoy(ledger, name);
+    if (found.ok && isCandidate(found.value)) left.add(found.value.envoy);
     else unknown.push(name);
   }
   return { left: [...left].reverse(), unknown };
-}
-
-/** A push that was passed on shows that the source has let the envoy go, so a promise is enough for it. */
-function isCandidate({ served }: EnvoysRoom, { envoy, state }: EnvoyRecord, hops: number): boolean {
-  if (hops > 0) return state.type !== "moved" || hops < pushLimits.hops;
-  return state.type === "held" || served.absent().has(envoy);
 }
 
 function isReady({ left, underway }: PushJob): boolean {
@@ -299,9 +362,10 @@ export function requestPush(
   const view = roster.view();
   const found = bolt === null ? null : findBolt(view, bolt);
   if (found?.ok === false) return refuse(caller, found.refusal, ctx);
-  const order: PushOrder = { choice, dryRun, id: `${self?.slice(0, 16)}-${Math.round(wallMs)}-${call}` };
+  const id = found === null ? `${self?.slice(0, 16)}-${Math.round(wallMs)}-${call}` : undefined;
+  const order: PushOrder = { choice, dryRun, id };
   if (found?.value.id === self) return push(room, caller, order, ctx);
-  const bolts = found === null ? view.members.map(({ id }) => id) : [found.value.id];
+  const bolts = found === null ? view.members.map((one) => one.id) : [found.value.id];
   const most = choice.type === "names" || dryRun ? 0 : Math.max(...bolts.map((one) => machines.at(one)?.size ?? 0));
   const moreMs = Math.floor(most / pageMax) * toMs(pushTimeout);
   const question = { kind: "push", bolts, request: { type: "push", ...order }, moreMs } as const;

@@ -6,7 +6,7 @@ import { required } from "../../../../../../../src/core/kernel/assert.ts";
 import { firstPlacement, handedTo } from "../../../../../../../src/core/fleet-model/placement.ts";
 import { ofMs } from "../../../../../../../src/core/kernel/time.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../../../../src/core/protocol/admin.ts";
-import type { PushSelection } from "../../../../../../../src/core/protocol/push.ts";
+import { emptyPushReport, type PushSelection } from "../../../../../../../src/core/protocol/push.ts";
 import { checkIn, hostOf } from "../../../../../../support/harness-agents.ts";
 import type { HarnessBolt } from "../../../../../../support/harness-bolt.ts";
 import { Harness } from "../../../../../../support/harness.ts";
@@ -163,6 +163,72 @@ test("an envoy counts once by its better result, when its source cannot reach a 
   endTries(harness, north);
   endTries(harness, west, "web1");
   expect(toldOf(told.answer).report).toMatchObject({ counts: { delivered: 1, unreachable: 0 }, envoys: [{}] });
+});
+
+/** One order to all bolts, as it reaches one of them. Returns the number of envoys that its report counts. */
+function orderAt(harness: Harness, bolt: HarnessBolt, from: HarnessBolt): number {
+  let count = -1;
+  bolt.serve(
+    { type: "bolt", bolt: from.id },
+    { type: "push", choice: { type: "all" }, dryRun: false, id: "one" },
+    (reply) => {
+      if (reply.type === "pushed") count = reply.report.counts.delivered;
+    },
+  );
+  for (const one of [bolt, from]) endTries(harness, one, "web1");
+  return count;
+}
+
+test.each([
+  ["target", [0, 1]],
+  ["source", [1, 0]],
+])("CV-13 an envoy that moves after an order has reached only its %s is pushed once", (first, counts) => {
+  const { harness, north, west } = twoBolts();
+  const [early, late] = first === "source" ? [north, west] : [west, north];
+  const before = orderAt(harness, early, late);
+  north.execute(move);
+  checkIn(west, "web1", { held: handedTo(firstPlacement(north.id), west.id) });
+  harness.run(3_000);
+  expect([before, orderAt(harness, late, early)]).toEqual(counts);
+});
+
+test.each([
+  ["is off", 10_000, []],
+  ["may be on its way", 0, [{ name: "west" }]],
+])("CV-13 a push waits at the source if the target does not know a machine that %s", (_, ms, missing) => {
+  const { harness, north, west } = twoBolts();
+  north.ask(move);
+  harness.until((next) => next.type === "request" && next.call.request.type === "arrived");
+  harness.cut(north, west);
+  harness.run(ms);
+  const told = north.ask(all);
+  const passed = harness.until((next) => next.type === "request" && next.call.request.type === "push");
+  const report = { ...emptyPushReport, unknown: [envoyOf("web1")] };
+  if (passed.type === "request") passed.call.end({ ok: true, reply: { type: "pushed", report } });
+  endTries(harness, north);
+  expect(toldOf(told.answer)).toMatchObject({ missing });
+  expect(checkIn(north, "web1")).toMatchObject({ type: "placed", isPushed: true });
+});
+
+test("orders and moves are forgotten after a while", () => {
+  const { harness, north, west } = twoBolts();
+  north.execute(move);
+  orderAt(harness, north, west);
+  harness.run(20 * 60_000);
+  for (const bolt of [north, west]) {
+    const { taken, gone, come } = bolt.machine.image().rooms.envoys.pushes;
+    expect(taken.size + gone.size + come.size).toBe(0);
+  }
+});
+
+test("a push that is passed on is taken by a bolt that has all the orders it takes", () => {
+  const { harness, north, west, arrive } = justMoved();
+  arrive();
+  for (let order = 0; order < 16; order++) west.ask({ ...everywhere, bolt: "west" });
+  const told = north.ask(all);
+  endTries(harness, west, "web1");
+  endTries(harness, north);
+  expect(toldOf(told.answer)).toMatchObject({ report: { counts: { delivered: 1 } }, missing: [] });
 });
 
 test("a healthy envoy that its target lists as moving is queued", () => {
