@@ -10,6 +10,7 @@ steps:
   - {at: 6s, do: enroll, on: b1, hostname: web1.b1.example.com}
   - {at: 20s, fault: delay, from: b3, to: b2, by: 3s, until: 80s}
   - {at: 30s, do: push, on: b3, envoys: "*"}
+  - {at: 31s400ms, do: edit, envoys: web1.b1.example.com}
   - {at: 31s500ms, do: reassign, on: b1, envoy: web1.b1.example.com, from: b1, to: b2}
 expect:
   - {at: 29s, expect: {envoy: web1.b1.example.com, runs: 1}}
