@@ -17,4 +17,4 @@ steps:
 expect:
   - {at: 39s, expect: {envoy: web2.b1.example.com, drift: changed}}
   - {at: 70s, expect: {on: b2, serves: 3}}
-  - {at: 70s, expect: {envoy: web1.b1.example.com, drift: none}}
+  - {at: 70s, expect: {envoy: web1.b1.example.com, runs: 2}}
