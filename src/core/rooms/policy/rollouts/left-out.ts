@@ -3,7 +3,6 @@
  * version, and whether its failure is new. So each bolt stores a short list at the finish, and a bolt that is asked for
  * the status fetches the lists of the others once.
  */
-import { compareHeights, firstPlacement } from "../../../fleet-model/placement.ts";
 import { append, firstTexts } from "../../../kernel/collections.ts";
 import type { BoltId, EnvoyId, RowId } from "../../../kernel/id.ts";
 import type { Hostname } from "../../../pattern/hostname.ts";
@@ -15,6 +14,7 @@ import {
   type RolloutStatus,
 } from "../../../protocol/rollouts.ts";
 import { nameOf } from "../../../roster/names.ts";
+import { isLost } from "../../../roster/view.ts";
 import type { World } from "../../context.ts";
 import type { PolicyWorld } from "../world.ts";
 import type { MemberReply } from "../../gather.ts";
@@ -32,12 +32,17 @@ export function missingHere(room: RolloutsRoom, of: RowId, world: PolicyWorld): 
   return own === null ? (progress.missing ?? null) : listMissing(room, world);
 }
 
-/** Goes through all machines of the rollout that this bolt follows. */
-export function listMissing(room: RolloutsRoom, world: PolicyWorld): MissingMachines {
+/**
+ * Goes through all machines of the rollout that this bolt follows. One that is declared dead cannot tell which of them
+ * lack the version, since others may have served them meanwhile. It names only the harm that it has seen, and without
+ * any it has no list.
+ */
+export function listMissing(room: RolloutsRoom, world: PolicyWorld): MissingMachines | null {
   const { state, machines } = room;
   const pauses = world.pauses();
+  const isOutdated = world.self !== null && isLost(world.roster.view(), world.self);
   const all = new Map<EnvoyId, Named>();
-  for (const envoy of [...state.waiters.keys(), ...state.oldAgents]) {
+  for (const envoy of isOutdated ? [] : [...state.waiters.keys(), ...state.oldAgents]) {
     const machine = machines.get(envoy);
     if (machine === undefined) continue;
     let why: MissingReason = machine.isOffline ? "off" : "pending";
@@ -47,9 +52,9 @@ export function listMissing(room: RolloutsRoom, world: PolicyWorld): MissingMach
   }
   for (const watch of state.watches.values()) {
     const why = watch.wave === null ? null : whyUnwell(watch, room);
-    if (why !== null) all.set(watch.envoy, { hostname: watch.hostname, why });
+    if (why !== null && !(isOutdated && why === "pending")) all.set(watch.envoy, { hostname: watch.hostname, why });
   }
-  return { machines: all.size, first: firstOf(all.values()) };
+  return isOutdated && all.size === 0 ? null : { machines: all.size, first: firstOf(all.values()) };
 }
 
 function whyUnwell(watch: Watch, { machines }: RolloutsRoom): MissingReason | null {
@@ -97,34 +102,13 @@ export function missingInFleet(
   const listOf = (bolt: BoltId): MissingMachines | null =>
     bolt === world.self ? missingHere(room, of, world) : (room.state.missingLists.get(bolt)?.missing ?? null);
   const bolts = allBolts({ world });
-  const lists = bolts.flatMap((bolt) => {
-    const list = listOf(bolt);
-    return list === null ? [] : withoutAdopted(list, bolt, world);
-  });
+  const lists = bolts.flatMap((bolt) => listOf(bolt) ?? []);
   const machines = lists.reduce((sum, list) => sum + list.machines, 0);
   const unlisted = bolts.filter((bolt) => listOf(bolt) === null && mayHaveMachines(bolt, world));
   return {
     ...(machines > 0 && { missing: { machines, first: firstOf(lists.flatMap(({ first }) => first)) } }),
     ...(unlisted.length > 0 && { unlistedOn: unlisted.map((bolt) => nameOf(world, bolt)).toSorted() }),
   };
-}
-
-/**
- * A bolt that was dead at the finish still has the machines as pending that have run the version at another since. They
- * may be back at that bolt by now. One that has never left it did lack the version at the finish, and stays named.
- */
-function withoutAdopted(list: MissingMachines, bolt: BoltId, { machines, policy }: PolicyWorld): MissingMachines {
-  if (policy === null || list.first.every(({ why }) => why !== "pending")) return list;
-  const fleets = machines.fleets();
-  const hasRun = (hostname: Hostname): boolean =>
-    fleets.some((fleet) =>
-      [...(fleet.tree?.named(hostname) ?? [])].some((row) => {
-        const hasMoved = fleet.bolt !== bolt || compareHeights(row, firstPlacement(bolt)) !== 0;
-        return hasMoved && row.fingerprint === policy.fingerprintFor(hostname);
-      }),
-    );
-  const first = list.first.filter(({ hostname, why }) => why !== "pending" || !hasRun(hostname));
-  return { machines: list.machines - list.first.length + first.length, first };
 }
 
 function mayHaveMachines(bolt: BoltId, world: PolicyWorld): boolean {

@@ -348,7 +348,8 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
       const others = bolts.flatMap((bolt) => (bolt === world.self ? [] : (state.reports.get(bolt)?.report ?? [])));
       progress.final = summed([own, ...others.filter(({ of }) => of === own.of)], own.waves.length);
       progress.finalRoles = rolesOutcome(state);
-      if (orders?.isFinished === true) progress.missing = listMissing(this.#room, world);
+      const missing = orders?.isFinished === true ? listMissing(this.#room, world) : null;
+      if (missing !== null) progress.missing = missing;
       state.isProgressDirty = true;
     }
     if (version !== undefined && orders?.isFinished === true)

@@ -58,14 +58,23 @@ function finishedWithoutEast(): RolloutHarness {
   return fleet;
 }
 
-test("a machine that has run the version at another bolt is not pending, also when it is back at its own", () => {
-  const fleet = finishedWithoutEast();
-  for (const bolt of ["west", "east"]) {
-    fleet.move("b", bolt);
-    fleet.pass(2);
-    expect(fleet.holding("new")).toEqual(["a", "b"]);
-    expect([fleet.status("west").missing, fleet.status("east").missing]).toEqual([undefined, undefined]);
-  }
+test.each([
+  { does: "well", missing: undefined, unlistedOn: ["east"] },
+  { does: "fails", missing: ["b failing"], unlistedOn: undefined },
+] as const)("a bolt that was declared dead names only the harm that it has seen: $does", ({ does, ...expected }) => {
+  const fleet = new RolloutHarness({ west: ["a"], east: ["b", "frozen", "waiting"] });
+  fleet.bolt("east").execute({ type: "freeze", pattern: "frozen.*", ...order });
+  fleet.machine("b").does = (says) => (says === "new" ? does : "well");
+  fleet.publish("west", "new", { ...tolerant, waves: planOf("b").waves });
+  for (let left = 10; left > 0 && fleet.machine("b").says !== "new"; left--) fleet.pass(1);
+  fleet.connect("east", false);
+  const west = fleet.bolt("west");
+  west.execute({ type: "rollout-skip", bolt: "east", despite: ["BOLT_CUT_OFF"], dryRun: false });
+  west.receiveRows([west.forge({ kind: "takeover", target: fleet.bolt("east").id })]);
+  finish(fleet);
+  fleet.connect("east", true);
+  fleet.harness.run(6_000);
+  expect({ missing: missingAt(fleet, "west"), unlistedOn: fleet.status("west").unlistedOn }).toEqual(expected);
 });
 
 test("a machine that gets the version from its own bolt after the finish, and fails on it, stays in the result", () => {
