@@ -1,4 +1,5 @@
 /** The servers and machines that a settled run has left, which every list has to equal (P11). */
+import { comparePlacements } from "../../../src/core/fleet-model/placement.ts";
 import type { EnvoyReport } from "../../../src/core/protocol/envoys.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -98,6 +99,15 @@ export class Spanner {
     return state === "online" ? null : `has ${hostname} as ${state}, and it checks in`;
   }
 
+  /** The member that has to list a silent machine: the last that served it, or the one that it was handed to since. */
+  #keeperOf(envoy: SimEnvoy, placement = envoy.servedPlacement): SimProcess | undefined {
+    if (placement === null) return undefined;
+    const owner = this.members.find(({ id }) => id === placement.owner);
+    const state = owner?.bolt()?.ledger.get(envoy.id)?.record.state;
+    const isHanded = state?.type === "moved" && comparePlacements(state.to, placement) > 0;
+    return (isHanded ? this.#keeperOf(envoy, state.to) : undefined) ?? owner;
+  }
+
   #whyNotAbsent(envoy: SimEnvoy, row: EnvoyReport | undefined): string | null {
     const hostname = enrolledAs(envoy);
     const isSilent = !envoy.isUp() || envoy.isCutOff();
@@ -114,7 +124,7 @@ export class Spanner {
       return isOnline && isSilent ? `has ${hostname} as online, and it is off` : null;
     }
     const { history } = this.scene;
-    const owner = this.members.find(({ id }) => id === envoy.servedPlacement?.owner);
+    const owner = this.#keeperOf(envoy);
     const mayBeRemoved = history.requests.some((sent) => {
       const { request, answer } = sent;
       if (request.type !== "take-out" || request.dryRun || outcomeOf(sent) === "refused") return false;
