@@ -6,9 +6,10 @@ export const clones = {
     title: "two servers run with one key",
     explanation:
       "While two servers run with the same key, and for eight heartbeats afterwards, the bolts may disagree about " +
-      "members, fleets or policy. The machines of other bolts are served as usual. Stop one of the two servers.",
+      "members, fleets or policy. The machines of other bolts are served as usual. Stop one of the two servers. " +
+      "A machine that only the stopped one knew is not counted until it checks in again.",
     shownBy: ["bolt NAME"],
-    oracles: ["I19"],
+    oracles: ["I8", "I19"],
     unjudged: "the final state except I1 at other bolts",
   },
   "agent-at-clone": {
