@@ -118,7 +118,9 @@ function written(image: EnvoysState, atStart: EnvoysState): Pairs {
     hours: ({ runs }) => (image.runs.hourDueAt === null ? runs.hours : null),
     failedAndGone: ({ runs }) => runs.failedAndGone,
     rebalance: ({ moves }) => moves.rebalance,
-    fallback: ({ fallback }) => [fallback.rank, fallback.key],
+    // A rank that an agent has shown is stored with the next list, which only a member signs.
+    fallback: ({ fallback: { rank, key } }) =>
+      image.fallback.key === "" && image.fallback.rank > 0 ? null : [rank, key],
     tokens: ({ tokens }) => tokens,
   });
 }
