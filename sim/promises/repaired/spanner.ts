@@ -103,7 +103,7 @@ export class Spanner {
   #keeperOf(envoy: SimEnvoy, placement = envoy.servedPlacement): SimProcess | undefined {
     if (placement === null) return undefined;
     const owner = this.members.find(({ id }) => id === placement.owner);
-    const state = owner?.bolt()?.ledger.get(envoy.id)?.record.state;
+    const state = owner?.disk.saved().envoys.find(({ record }) => record.envoy === envoy.id)?.record.state;
     const isHanded = state?.type === "moved" && comparePlacements(state.to, placement) > 0;
     return (isHanded ? this.#keeperOf(envoy, state.to) : undefined) ?? owner;
   }
@@ -124,13 +124,14 @@ export class Spanner {
       return isOnline && isSilent ? `has ${hostname} as online, and it is off` : null;
     }
     const { history } = this.scene;
-    const owner = this.#keeperOf(envoy);
     const mayBeRemoved = history.requests.some((sent) => {
       const { request, answer } = sent;
       if (request.type !== "take-out" || request.dryRun || outcomeOf(sent) === "refused") return false;
       return answer?.type !== "taken-out" || answer.envoy === envoy.id;
     });
-    if (!isSilent || owner === undefined || mayBeRemoved || envoy.mayBeForgotten()) return null;
+    if (!isSilent || mayBeRemoved || envoy.mayBeForgotten()) return null;
+    const owner = this.#keeperOf(envoy);
+    if (owner === undefined) return null;
     const mayBeForgotten = history.hasRewoundSince(0, [owner]) || this.scene.world.hasTwin(owner.id);
     const mustKnow = !mayBeForgotten || hasGotBack(owner, envoy.id);
     if (
