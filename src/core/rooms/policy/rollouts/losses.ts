@@ -3,19 +3,7 @@
  *
  * A cloud ends machines all day, but it also ends those that a version has broken. The difference shows in the other
  * machines of the same role (the same token pattern): under a good version most of them finish their bake. So a role
- * has an allowance of losses, which grows with its finished bakes. Under a plan with budgets, each such machine gets a
- * `Verdict` (below), unless it is held, exempt, excused or was removed after its bake. The first line that fits counts:
- *
- *   the machine that is gone                                       verdict
- *   was at the first boot that tests its role                      pending while it may be rebooting, then unexcused
- *   was failing, or an earlier version hurt it                     usual; unexcused if its role has no finished bake
- *   stood in for a canary that has not proved the version          unexcused
- *   is its role's second lost first boot, and none has passed      unexcused
- *   is within the allowance, and needs no substitute or has one    lost
- *   is within the allowance, and lacks a substitute                pending while one may be booting, then usual
- *   would be within it if the bakes under way were finished        pending
- *   has only just gone, without a sign-off, and has a budget       suspect
- *   is any other                                                   unexcused
+ * has an allowance of losses, which grows with its finished bakes.
  */
 import { cover } from "../../../kernel/coverage.ts";
 import { budgets } from "../../../policy/plan.ts";
@@ -32,6 +20,21 @@ import { becomeAway, becomeFailed, becomeLost, liftTrouble } from "./transitions
 import { awaySince, isTriedBoot, type Watch } from "./watch-state.ts";
 import { failsAnew, isExcused, isExempt, wasHurtEarlier } from "./watch.ts";
 
+/**
+ * Under a plan with budgets, each machine that is gone gets a verdict, unless it is held, exempt, excused or was removed
+ * after its bake. The first line that fits counts:
+ *
+ *   the machine that is gone                                       verdict
+ *   was at the first boot that tests its role                      pending while it may be rebooting, then unexcused
+ *   was failing, or an earlier version hurt it                     usual; unexcused if its role has no finished bake
+ *   stood in for a canary that has not proved the version          unexcused
+ *   is its role's second lost first boot, and none has passed      unexcused
+ *   is within the allowance, and needs no substitute or has one    lost
+ *   is within the allowance, and lacks a substitute                pending while one may be booting, then usual
+ *   would be within it if the bakes under way were finished        pending
+ *   has only just gone, without a sign-off, and has a budget       suspect
+ *   is any other                                                   unexcused
+ */
 type Verdict =
   /** It is excused, and counts no more. */
   | "lost"
