@@ -169,7 +169,8 @@ function RevokeInvite({ of }: { of: Invite }): JSX.Element {
     input: () => ({ invite: of.id }),
     command: () => commandFor("vigocli spanner invite revoke", shortId(of.id)),
     preview: () => "No server will be able to join with this invite.",
-    done: () => "The invite is revoked.",
+    done: ({ invite }) =>
+      invite.admitted === null ? "The invite is revoked." : "Too late: a server has joined with it.",
   };
   return <Action order={order} />;
 }

@@ -125,7 +125,7 @@ test("SM-9 I2 I10 a promise that is not kept and a secret that shows are reporte
   const oracles = checker.finish(endingOf(run).sides, ["an invite on b1"]).map(({ oracle }) => oracle);
   expect(oracles).toContain("I2");
   expect(oracles).toContain("I10");
-  expect(oracles).toContain("I12");
+  expect(oracles).toContain("I24");
 });
 
 test("SM-9 I11 an age shown too young is reported, also where a relay made light of what it held", () => {

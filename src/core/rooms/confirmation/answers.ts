@@ -12,7 +12,7 @@ import type { Setback, Wait } from "./state.ts";
  * still let a machine in name them all the same.
  */
 export function answerWith(given: ConfirmableAnswer, lacking: Wait["lacking"], world: World): AdminAnswer {
-  const { fenced } = world.roster.view();
+  const { fenced, invites } = world.roster.view();
   const all = [...lacking].map(([bolt, { why, detail, path }]): Unheard => {
     const said = path === undefined ? detail : `it lacks ${path}: ${detail}`;
     return { bolt, name: nameOf(world, bolt), why, ...(said !== undefined && { detail: said }) };
@@ -21,6 +21,12 @@ export function answerWith(given: ConfirmableAnswer, lacking: Wait["lacking"], w
   const unconfirmed = all.filter(({ bolt }) => !fenced.has(bolt));
   const answer = unconfirmed.length === 0 ? given : { ...given, unconfirmed };
   if (answer.type === "pause-ordered") return { ...answer, missing: unconfirmed };
+  if (answer.type === "revoked") {
+    // While it waited, the news may have come that another bolt had admitted a server with the invite.
+    const uses = invites.get(answer.invite.id)?.admits ?? [];
+    const admitted = (uses.find(({ counts }) => counts) ?? uses[0])?.key;
+    return admitted === undefined ? answer : { ...answer, invite: { ...answer.invite, state: "spent", admitted } };
+  }
   if (answer.type === "token-revoked" && names.length > 0) return { ...answer, unheard: names };
   if (answer.type !== "taken-out" && answer.type !== "banned") return answer;
   return { ...answer, missing: [...new Set([...answer.missing, ...names])] };

@@ -259,6 +259,11 @@ async function end(one: MadeJson, { cascade, dryRun, by, order }: Search): Promi
     : kind === "invite"
       ? order("invite-revoke", { invite: id, dryRun })
       : order("token-revoke", { token: id, terms: null, dryRun }));
+  if (answer.answer === "revoked" && answer.invite.admitted !== null)
+    return {
+      ...stays(one, "A server has joined with it."),
+      next: `vigocli spanner bolt remove ${answer.invite.admitted}`,
+    };
   const why = "unconfirmed" in answer ? unheardRevocationText(answer.unconfirmed.map((bolt) => bolt.name)) : null;
   if (answer.answer !== "refused") return { ...one, state: "revoked", why, next: null };
   return { ...stays(one, answer.refusal.message), next: answer.refusal.next ?? one.next };

@@ -119,7 +119,7 @@ export const memberVerbs = {
   "invite-revoke": verb({
     route: "POST /spanner/invites/{invite}/revoke",
     role: "owner",
-    about: "Withdraws an invite.",
+    about: "Withdraws an invite. Its state is `spent` if a server has joined with it all the same.",
     input: z.strictObject({ invite, dryRun }),
     output: answer("revoked", { invite: inviteSchema, dryRun: z.boolean(), unconfirmed }),
     request: (input) => ({ type: "invite-revoke", ...input }),

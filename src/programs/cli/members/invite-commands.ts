@@ -68,6 +68,10 @@ function addRevoke(group: Command, host: CliHost): void {
   attachMutation(revoke, host, async (session, { dryRun }, [invite = ""]) => {
     await session.confirm(`Withdraw the invite ${invite} for good?`, dryRun);
     const { invite: found } = await session.ask("invite-revoke", { invite, dryRun });
+    if (found.admitted !== null) {
+      const message = "A server had joined with this invite before the revocation reached the bolt that admitted it.";
+      throw new Refused({ code: "TOKEN_SPENT", message, next: `vigocli spanner bolt remove ${found.admitted}` });
+    }
     showOutcome(session, {
       would: `withdraw the invite ${shortId(found.id)} for good`,
       done: `Invite ${shortId(found.id)} is withdrawn.`,
