@@ -327,7 +327,7 @@ test("the other verbs ask what was typed and show the answer", async () => {
   const late = await runAt("spanner invite revoke 9e --yes", () =>
     json({ type: "revoked", invite: inviteReport({ state: "spent", admitted: west }), dryRun: false }),
   );
-  expect(late).toMatchObject({ code: 1, out: "", err: expect.stringContaining(`bolt remove ${west}`) as unknown });
+  expect(late).toMatchObject({ code: 6, out: "", err: expect.stringContaining(`bolt remove ${west}`) as unknown });
 });
 
 test("route explain shows owner, reason and what would change it", async () => {

@@ -127,6 +127,23 @@ test("only the minter revokes, and only what is unspent: NOT_THE_MINTER, TOKEN_S
   expect(codeOf(east.execute(revoke(ticket)))).toBe("TOKEN_SPENT");
 });
 
+test("a revocation whose bolt learns of the invite's use while it waits says that the invite is spent", () => {
+  const harness = new Harness();
+  const [east, west] = spanner(harness, "east", "west");
+  const one = harness.bolt("one");
+  const ticket = inviteFor(east, one);
+  harness.gossip();
+  east.crash();
+  one.execute(joinRequest(ticket, west));
+  east.boot();
+  harness.responders.set(west.id, () => undefined);
+  const revoking = east.ask(revoke(ticket));
+  harness.run(100);
+  east.receiveRows(west.rows());
+  harness.run(30_000);
+  expect(revoking.answer).toMatchObject({ type: "revoked", invite: { state: "spent", admitted: one.id } });
+});
+
 test("AD-4 a revoke that comes after the join that spends the token is refused when its turn comes", () => {
   const harness = new Harness();
   const east = found(harness, "east");
