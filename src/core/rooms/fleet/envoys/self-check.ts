@@ -35,7 +35,13 @@ export function checkEnvoys(
       ],
       failingSoon: [runs.failingSoon, sumOf(runs.storing.values(), ({ change }) => change)],
       "runs being stored": [runs.storing.size, awaited("run").length],
-      offers: [room.offers, new Map(awaited("offer").map(({ offered, target }) => [offered.envoy, target]))],
+      offers: [
+        room.offers,
+        new Map([
+          ...awaited("offer").map(({ offered, target }) => [offered.envoy, target] as const),
+          ...awaited("relayed-rename").map(({ rename, owner }) => [rename.envoy, owner] as const),
+        ]),
+      ],
       arrivalChecks: [
         room.arrivalChecks,
         new Set(awaited("arrivals").flatMap(({ target, order }) => (order ? [] : target))),
