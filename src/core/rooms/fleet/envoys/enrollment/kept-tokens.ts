@@ -297,8 +297,8 @@ function keep(room: EnvoysRoom, notes: readonly TokenNote[], ctx: EnvoysContext)
       isTotal,
       asOfMs: Math.max(known?.asOfMs ?? 0, asOfMs),
     });
-    if (known?.heir !== heir || known.spent !== spent || known.madeMs !== madeMs || known.bolts !== bolts)
-      news.push(note);
+    const isNews = known?.heir !== heir || known.spent !== spent || known.madeMs !== madeMs || known.bolts !== bolts;
+    if (isNews || known.isTotal !== isTotal) news.push(note);
   }
   if (news.length === 0) return news;
   const renewable = expiredLastOfGroups(room, [...byId.values()], wallMs);
