@@ -5,6 +5,7 @@ import type { Refusal } from "../../kernel/refusal.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { ConfirmableAnswer } from "../confirming.ts";
 import type { World } from "../context.ts";
+import { admittedWith } from "../spanner/membership/invite-state.ts";
 import type { Setback, Wait } from "./state.ts";
 
 /**
@@ -23,8 +24,8 @@ export function answerWith(given: ConfirmableAnswer, lacking: Wait["lacking"], w
   if (answer.type === "pause-ordered") return { ...answer, missing: unconfirmed };
   if (answer.type === "revoked") {
     // While it waited, the news may have come that another bolt had admitted a server with the invite.
-    const uses = invites.get(answer.invite.id)?.admits ?? [];
-    const admitted = (uses.find(({ counts }) => counts) ?? uses[0])?.key;
+    const invite = invites.get(answer.invite.id);
+    const admitted = invite && admittedWith(invite);
     return admitted === undefined ? answer : { ...answer, invite: { ...answer.invite, state: "spent", admitted } };
   }
   if (answer.type === "token-revoked" && names.length > 0) return { ...answer, unheard: names };

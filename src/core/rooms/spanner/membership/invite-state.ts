@@ -1,4 +1,5 @@
 /** Decides whether an invite is still good. Joins, lists and the limit of open invites all go by this file. */
+import type { BoltId } from "../../../kernel/id.ts";
 import type { InviteState } from "../../../protocol/membership.ts";
 import type { Invite, RosterView } from "../../../roster/view.ts";
 import type { World } from "../../context.ts";
@@ -10,6 +11,11 @@ export function stateOf(invite: Invite, world: World, neighbors: Neighbors): Inv
   if (world.wallMs >= invite.expiresMs) return "expired";
   const why = whyVoidByRoster(invite, world.roster.view()) ?? whyVoidByRestart(invite, world, neighbors);
   return why === null ? "open" : "void";
+}
+
+/** The key that has joined with an invite. Of several, it is the one whose admission counts. */
+export function admittedWith({ admits }: Invite): BoltId | undefined {
+  return (admits.find(({ counts }) => counts) ?? admits[0])?.key;
 }
 
 /** Why the member list voids an invite: its MINT does not count, or it is a bearer invite of a bolt that is out. */

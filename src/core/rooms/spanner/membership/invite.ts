@@ -18,7 +18,7 @@ import type { RosterView, Invite } from "../../../roster/view.ts";
 import type { CallId, World } from "../../context.ts";
 import { whyNoWrites } from "../../storage.ts";
 import { claimRefusal, overlapRefusal } from "./claim-check.ts";
-import { stateOf } from "./invite-state.ts";
+import { admittedWith, stateOf } from "./invite-state.ts";
 import * as refusals from "./refusals.ts";
 import { isMember, isMemberKey, removalOf } from "./own-phase.ts";
 import {
@@ -284,7 +284,6 @@ export function findInvite(view: RosterView, text: string): Outcome<Invite> {
 
 /** One invite with its state now, and the key that used it. */
 export function inviteReport(invite: Invite, world: World, neighbors: Neighbors): InviteReport {
-  const admitted = invite.admits.find((admit) => admit.counts) ?? invite.admits[0];
   return {
     id: invite.mint,
     minter: invite.minter,
@@ -294,7 +293,7 @@ export function inviteReport(invite: Invite, world: World, neighbors: Neighbors)
     mintedMs: invite.mintedMs,
     expiresMs: invite.expiresMs,
     boundTo: invite.bound,
-    admitted: admitted?.key ?? null,
+    admitted: admittedWith(invite) ?? null,
   };
 }
 
