@@ -1,7 +1,7 @@
 /** Real servers whose patterns overlap, and whose metrics promtool reads, with the alert rules and the dashboard. */
 import { spawnSync } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";
 import { alertRules, dashboardQueries } from "../support/prometheus.ts";
@@ -63,6 +63,15 @@ test("rules and dashboard name only metrics, labels and checks that exist, and t
   expect(Math.min(names.length, series.length, checks.length)).toBeGreaterThan(5);
   const documented = readFileSync("docs/reference/checks.md", "utf8").match(/(?<=^\| `)Vigo\w+/gmu);
   expect(documented).toEqual([...new Set(alertRules.map(({ alert }) => alert))]);
+});
+
+test("an idle server that nobody asks still logs a problem and its end", async () => {
+  const east = server("east");
+  const passphrase = join(dirname(east.configFile), "backup.pass");
+  writeFileSync(passphrase, "a passphrase");
+  await expect.poll(() => east.log()).toContain("There is no backup");
+  rmSync(passphrase);
+  await expect.poll(() => east.log()).toContain("backup is ok again");
 });
 
 test("a reload fails for an invalid server.yaml, and finds a server whose data_dir waits for a restart", async () => {

@@ -471,6 +471,8 @@ export interface PushJob {
   readonly order: PushOrder;
   /** Candidates still to be checked, the last one next. */
   readonly left: EnvoyId[];
+  /** The bolts from which envoys have come lately, until they are asked about them. */
+  readonly sources: Map<EnvoyId, BoltId>;
   /** Number of pushes being stored, sent to an agent, or passed on. */
   underway: number;
   readonly counts: { -readonly [Result in PushResult]: number };

@@ -105,7 +105,8 @@ export function push(room: EnvoysRoom, caller: PushCaller, order: PushOrder, ctx
   const job: PushJob = {
     caller,
     order,
-    left: [],
+    left,
+    sources: new Map(id === undefined || hops > 0 ? [] : [...come].map(([envoy, { value }]) => [envoy, value])),
     underway: 0,
     counts: { delivered: 0, queued: 0, unreachable: 0 },
     envoys: [],
@@ -114,13 +115,6 @@ export function push(room: EnvoysRoom, caller: PushCaller, order: PushOrder, ctx
   };
   const number = room.pushes.next++;
   jobs.set(number, job);
-  const arrivals = new Map<BoltId, EnvoyId[]>();
-  for (const envoy of left) {
-    const source = id === undefined || hops > 0 ? undefined : come.get(envoy)?.value;
-    if (source !== undefined && ctx.world.links.has(source)) append(arrivals, source, envoy);
-    else job.left.push(envoy);
-  }
-  callAbout(arrivals, "push-asked", number, job, ctx);
   takeNextPage(room, number, job, ctx);
 }
 
@@ -210,20 +204,25 @@ export function onPushTried(
   answerIfDone(room, number, job, ctx);
 }
 
-/** Takes the next page of a job: stores the pushes of its own envoys, and passes on those of the others. */
+/** Takes the next page of a job: asks about arrivals, stores the pushes of its own envoys, and passes on the others. */
 function takeNextPage(room: EnvoysRoom, number: number, job: PushJob, ctx: EnvoysContext): void {
   const taken = takenFor(room, job.order);
   if (job.order.id !== undefined) remember(room.pushes.taken, job.order.id, taken, ctx.world.now);
   const own: EnvoyId[] = [];
   const handed = new Map<BoltId, EnvoyId[]>();
+  const arrivals = new Map<BoltId, EnvoyId[]>();
   for (const envoy of job.left.splice(-limitOf(ctx.world.config, "envoy-page", pageMax)).reverse()) {
     const record = pushable(room, envoy);
     if (record === undefined || taken.has(envoy) || !isChosen(job.order.choice, record)) continue;
-    if (record.state.type === "moved") append(handed, record.state.to.owner, envoy);
+    const source = job.sources.get(envoy);
+    job.sources.delete(envoy);
+    if (source !== undefined && ctx.world.links.has(source)) append(arrivals, source, envoy);
+    else if (record.state.type === "moved") append(handed, record.state.to.owner, envoy);
     else own.push(envoy);
   }
   for (const envoy of own) taken.add(envoy);
   job.underway += own.length;
+  callAbout(arrivals, "push-asked", number, job, ctx);
   callAbout(handed, "push-passed", number, job, ctx);
   storePage(room, number, job, own, ctx);
 }

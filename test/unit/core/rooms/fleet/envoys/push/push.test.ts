@@ -210,6 +210,25 @@ test.each([
   expect(checkIn(north, "web1")).toMatchObject({ type: "placed", isPushed: true });
 });
 
+test("CV-13 a target asks about its arrivals page by page, so that its calls do not fill the stream", () => {
+  const { harness, north, west } = twoBolts();
+  for (let at = 2; at <= 600; at++) checkIn(north, `web${at}`);
+  for (let at = 1; at <= 600; at++) {
+    north.execute({ ...move, envoy: hostOf(`web${at}`) });
+    checkIn(west, `web${at}`, { held: handedTo(firstPlacement(north.id), west.id) });
+  }
+  harness.run(3_000);
+  const before = west.count("push");
+  west.serve(
+    { type: "bolt", bolt: north.id },
+    { type: "push", choice: { type: "all" }, dryRun: true, id: "one" },
+    () => {},
+  );
+  expect(west.count("push") - before).toBe(5);
+  harness.run(1_000);
+  expect(west.count("push") - before).toBe(6);
+});
+
 test("orders and moves are forgotten after a while", () => {
   const { harness, north, west } = twoBolts();
   north.execute(move);
