@@ -29,17 +29,19 @@ import { whyNoWrites } from "../../../storage.ts";
 import { offer } from "./hand-over.ts";
 import { isMovable, offeredBack } from "./arrivals.ts";
 import * as refusals from "../refusals.ts";
-import { envoysLimits, refuseHandOver, type EnvoysRoom, type EnvoysContext } from "../state.ts";
+import { refuseHandOver, type EnvoysRoom, type EnvoysContext } from "../state.ts";
 import { accepts, whyNotAccepted } from "../../../accepted-bolts.ts";
 import { isOfflineEphemeral } from "../ephemeral/silence.ts";
 import type { FleetWorld } from "../../world.ts";
 
 export type DrainRequest = Exclude<MoveRequest, RebalanceRequest>;
 
-/** Interval between the steps of a drain or a rebalance. */
+/** The longest time between the steps of a drain or a rebalance. */
 export const moveInterval: Micros = ofMs(1_000);
 /** Envoys checked in one step, so that none takes long. */
-export const movePageMax = 2_000;
+const movePageMax = 2_000;
+/** Open offers of a drain or a rebalance. A stream serves 64 calls, and others, such as pushes, need some of them. */
+const openOffersMax = 50;
 
 /** Why this request cannot be carried out now; null when it can. */
 export function whyNotDrain(room: EnvoysRoom, request: DrainRequest, world: FleetWorld): Refusal | null {
@@ -115,7 +117,7 @@ export function applyDrain(room: EnvoysRoom, drain: Drain | null, ctx: EnvoysCon
   ctx.emit({ type: "service", state: drain === null ? "active" : "draining" });
 }
 
-/** Begins the hand-overs of one second. Envoys take turns, so that a refused one does not hold up the others. */
+/** Begins the hand-overs that are due. Envoys take turns, so that a refused one does not hold up the others. */
 export function continueDrain(room: EnvoysRoom, ctx: EnvoysContext): void {
   const { moves } = room;
   const { drain, drainAt } = moves;
@@ -126,12 +128,26 @@ export function continueDrain(room: EnvoysRoom, ctx: EnvoysContext): void {
   if (moves.toDrain.length === 0) moves.toDrain = stackToMove(room);
   if (moves.toDrain.length === 0) return;
   const others = targets(ctx.world);
-  let begun = 0;
-  for (let looks = 0; looks < movePageMax && begun < drain.perS && room.offers.size < envoysLimits.offers; looks++) {
-    const envoy = moves.toDrain.pop();
-    if (envoy === undefined) return;
-    if (handOverDrained(room, envoy, drain, others, ctx)) begun++;
+  const begin = (envoy: EnvoyId): boolean => handOverDrained(room, envoy, drain, others, ctx);
+  moves.drainAt = after(now, beginMoves(room, moves.toDrain, drain.perS, begin));
+}
+
+/** Begins the hand-overs of one step, and returns the time until the next. A high rate takes several steps a second. */
+export function beginMoves(
+  room: EnvoysRoom,
+  stack: EnvoyId[],
+  perS: number,
+  begin: (envoy: EnvoyId) => boolean,
+): Micros {
+  const stepsPerS = Math.ceil(perS / openOffersMax);
+  const most = Math.floor(perS / stepsPerS);
+  for (let looks = 0, begun = 0; looks < movePageMax; looks++) {
+    if (begun === most || room.offers.size >= openOffersMax) return ofMs(Math.ceil(1_000 / stepsPerS));
+    const envoy = stack.pop();
+    if (envoy === undefined) break;
+    if (begin(envoy)) begun++;
   }
+  return moveInterval;
 }
 
 /**

@@ -39,13 +39,13 @@ import type { MemberReply } from "../../../gather.ts";
 import { failedWrite, whyNoWrites } from "../../../storage.ts";
 import {
   applyDrain,
+  beginMoves,
   drainAfter,
   drainTarget,
   drainReport,
   homeOf,
   homeTarget,
   isBackedOff,
-  movePageMax,
   stackToMove,
   stragglers,
   targets,
@@ -59,7 +59,6 @@ import { offer } from "./hand-over.ts";
 import { isMovable } from "./arrivals.ts";
 import * as refusals from "../refusals.ts";
 import {
-  envoysLimits,
   refuse,
   type EnvoysRoom,
   type EnvoysContinuation,
@@ -99,20 +98,15 @@ export function applyRebalance(room: EnvoysRoom, rebalance: Rebalance | null, ct
   room.moves.rebalanceAt = rebalance === null ? null : (room.moves.rebalanceAt ?? after(ctx.world.now, moveInterval));
 }
 
-/** Begins the hand-overs of one second; ends the rebalance when no misplaced envoy is left. */
+/** Begins the hand-overs that are due; ends the rebalance when no misplaced envoy is left. */
 export function continueRebalance(room: EnvoysRoom, ctx: EnvoysContext): void {
   const { rebalance, rebalanceAt } = room.moves;
   const { now } = ctx.world;
   if (rebalance === null || rebalanceAt === null || rebalanceAt > now) return;
   room.moves.rebalanceAt = after(now, moveInterval);
   if (ctx.world.storeFailed !== null || room.moves.drain !== null) return;
-  let begun = 0;
-  for (let looks = 0; looks < movePageMax && begun < rebalance.perS; looks++) {
-    if (room.offers.size >= envoysLimits.offers) return;
-    const envoy = room.moves.toRebalance.pop();
-    if (envoy === undefined) break;
-    if (bringHome(room, envoy, ctx)) begun++;
-  }
+  const pause = beginMoves(room, room.moves.toRebalance, rebalance.perS, (envoy) => bringHome(room, envoy, ctx));
+  room.moves.rebalanceAt = after(now, pause);
   if (room.moves.toRebalance.length > 0 || room.offers.size > 0) return;
   room.moves.toRebalance = [...room.moves.refused.keys()].filter((envoy) => isMisplaced(room, envoy, ctx.world));
   if (room.moves.toRebalance.length > 0) return;

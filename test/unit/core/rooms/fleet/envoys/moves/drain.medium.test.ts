@@ -6,6 +6,7 @@ import type { AgentReply } from "../../../../../../../src/core/fleet-model/agent
 import { firstPlacement, handedTo } from "../../../../../../../src/core/fleet-model/placement.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../../../../src/core/protocol/admin.ts";
 import type { MoveReport } from "../../../../../../../src/core/protocol/moves.ts";
+import { servedCallsMax } from "../../../../../../../src/core/wire/stream-refusals.ts";
 import { checkIn, checkInOf, hostOf } from "../../../../../../support/harness-agents.ts";
 import type { HarnessBolt } from "../../../../../../support/harness-bolt.ts";
 import { Harness } from "../../../../../../support/harness.ts";
@@ -287,4 +288,22 @@ test("AD-13 a bolt leaves no envoys behind: it is drained first, or goes when it
     "settle: 60s",
   ]);
   expect(askSim(alone, "b1", leave)).toMatchObject({ type: "left" });
+});
+
+test("a drain keeps a high rate, with fewer offers at once than a stream serves", () => {
+  const harness = new Harness("north", "west");
+  const [north] = harness.boot(["north", "west"]) as [HarnessBolt];
+  harness.link();
+  for (let at = 0; at < 200; at++) checkIn(north, `web${at}`);
+  north.execute({
+    type: "drain",
+    bolt: "north",
+    to: null,
+    request: { type: "start", to: null, perS: 150, dryRun: false },
+  });
+  harness.run(1_900);
+  const offers = north.sent.filter(({ type }) => type === "offer-envoy");
+  const bursts = [...Map.groupBy(offers, ({ at }) => at).values()];
+  expect(offers).toHaveLength(150);
+  expect(Math.max(...bursts.map(({ length }) => length))).toBeLessThan(servedCallsMax);
 });
