@@ -31,7 +31,7 @@ export class Hostnames {
     this.#admissions.set(assignment.hostname, admission);
     if (before === undefined || before.machine === machine || owner === null || before.owner !== owner) return;
     const mayBeFree = applicants.takeOutsOf(before.machine).length > 0 || applicants.mayBeRenamed(before.machine);
-    if (!mayBeFree && !mayHaveForgotten(scene, owner, before.sinceUs))
+    if (!mayBeFree && scene.judges("P6 a bolt remembers a hostname", !mayHaveForgotten(scene, owner, before.sinceUs)))
       scene.fail("P6", owner, `gives ${assignment.hostname} to a second key`, "safety");
   }
 

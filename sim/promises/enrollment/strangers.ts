@@ -51,7 +51,8 @@ export class Strangers {
       return request.type === "takeover" || request.type === "promote" || request.type === "leave";
     });
     const hasTwin = scene.world.processes.some((other) => other !== owner && other.id === owner.id);
-    if (!mayBeLetIn && !hasTwin && owner.config.peers === undefined)
+    const isSole = !hasTwin && owner.config.peers === undefined;
+    if (!mayBeLetIn && scene.judges("P6 a removed bolt has no twin and no partner", isSole))
       scene.fail(
         "P6",
         by,
@@ -74,7 +75,8 @@ export class Strangers {
           ({ request, sentUs: laterUs }) => laterUs < sentUs || !["remove", "leave", "takeover"].includes(request.type),
         );
       const isNameShared = applicants.all().some((other) => other !== machine && other.key.asked.has(envoy.hostname));
-      if (isUndisturbed && !isNameShared) scene.fail("P2", to, `has admitted ${envoy.hostname}, which still waits`);
+      if (scene.judges("P2 nothing has undone an admission", isUndisturbed && !isNameShared))
+        scene.fail("P2", to, `has admitted ${envoy.hostname}, which still waits`);
     }
   }
 

@@ -185,7 +185,7 @@ export class TokenAnswers {
       scene.history.hasRewoundSince(token.order.sentUs) ||
       [...token.askers.keys()].some(({ key }) => key.lastAnswer?.request.again === true);
     const mostUses = this.#tokens.mostUses(token) + token.clonedAskers.size;
-    if (mayCountTwice) return null;
+    if (!scene.judges("P6 no machine has used a token at two bolts", !mayCountTwice)) return null;
     const surplus = shown.used - mostUses;
     // The count of a token with {id} is of the places that are taken at each bolt, and such a machine takes one at both.
     const isExplained = surplus > 0 && surplus <= endedInAdoption(token, askedBy(scene, question, missing));
@@ -206,8 +206,8 @@ export class TokenAnswers {
       else if (
         machine.removal !== null &&
         knowledge.isKnownToAll(machine.removal.news, question.sentUs) &&
-        !mayBeCut(scene) &&
-        machine.askingSinceUs === null
+        machine.askingSinceUs === null &&
+        scene.judges("P6 no cut has voided a machine's removal", !mayBeCut(scene))
       )
         fail(`with ${hostname}, which is out`);
     }

@@ -210,7 +210,8 @@ export class OrdersJudge implements Judge {
     const isFree = (one: string): boolean =>
       isValidPattern(one) && rivals.every(({ pattern }) => sharedHostname(one, pattern) === null);
     const isRestBarred = this.#views.lists().some((one) => one.all("rest").some(({ origin }) => origin !== server.id));
-    if (!mayDiffer && patterns.every(isFree) && !(takesRest === true && isRestBarred))
+    const mayClaim = patterns.every(isFree) && !(takesRest === true && isRestBarred);
+    if (mayClaim && this.#scene.judges("P2 a bolt's claims follow its server.yaml", !mayDiffer))
       this.#scene.fail("P2", server, "does not claim the patterns of its server.yaml");
   }
 

@@ -154,8 +154,10 @@ export class Orders {
   /** A restore, a second server with its key, another spanner, or a cut may have taken an order from a server. */
   #stillKnows(server: SimProcess, { sent, heard }: Confirmed): boolean {
     const { history, world } = this.#scene;
-    if (!heard.has(server) || world.processes.some((one) => one !== server && one.id === server.id)) return false;
-    if (history.hasRewoundSince(sent.sentUs, [server])) return false;
+    if (!heard.has(server)) return false;
+    const hasTwin = world.processes.some((one) => one !== server && one.id === server.id);
+    const remembers = !hasTwin && !history.hasRewoundSince(sent.sentUs, [server]);
+    if (!this.#scene.judges("P2 a bolt remembers an order about a pause", remembers)) return false;
     const wasAlone = server === sent.to && heard.get(server) === null;
     return wasAlone || (heard.get(server) === server.genesis() && !this.#removals.some(mayHaveActed));
   }

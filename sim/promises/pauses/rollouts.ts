@@ -15,7 +15,9 @@ const beforeEndMs = 20_000;
 export function pausesInRolloutsJudge(scene: Scene, orders: Orders, ownHolds: OwnHolds): Judge {
   /** Whether the bolt still has the machine, and must still know of its hold and of when that ends. */
   const mustSpare = (envoy: SimEnvoy, { by, sinceUs }: ShownHold): boolean =>
-    !scene.history.hasRewoundSince(sinceUs, [by]) && envoy.placement()?.owner === by.id && !orders.hasWrongClock(by);
+    scene.judges("R3 no restore follows a hold", !scene.history.hasRewoundSince(sinceUs, [by])) &&
+    envoy.placement()?.owner === by.id &&
+    !orders.hasWrongClock(by);
 
   return {
     onAnswer(sent, answer) {

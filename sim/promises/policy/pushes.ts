@@ -85,9 +85,10 @@ export class Pushes implements Judge {
     const listed = new Map(answer.report.envoys.map(({ envoy, result }) => [envoy, result]));
     for (const [envoy, state] of before) {
       const result = listed.get(envoy.id);
+      if (result === undefined || !envoy.work?.policy?.catalog) continue;
       // `unreachable` also stands for the machines of a bolt that did not answer.
-      if (result === undefined || (result === "unreachable" && answer.missing.length > 0)) continue;
-      if (!envoy.work?.policy?.catalog) continue;
+      const mayBeUnheard = result === "unreachable" && answer.missing.length > 0;
+      if (!this.#scene.judges("P2 a push has reached a listed machine's bolt", !mayBeUnheard)) continue;
       const owner = state.placement?.owner;
       const isOwnerHeard = (bolt === null || bolt === owner) && !answer.missing.some((one) => one.bolt === owner);
       const isDelivered = result === "delivered";
@@ -106,7 +107,7 @@ export class Pushes implements Judge {
     if (trigger === "push" || isFirst) this.#ran.set(envoy, { atUs: loop.nowUs, life });
     if (
       trigger === "push" &&
-      !this.#refusers.has(envoy) &&
+      this.#scene.judges("P1 a pushed machine has refused no version", !this.#refusers.has(envoy)) &&
       !this.#orders.some(({ sent }) => outcomeOf(sent) !== "refused")
     )
       this.#scene.fail("P1", null, `${envoy.hostname} runs for a push that was refused or a dry run`, "safety");
@@ -161,8 +162,8 @@ export class Pushes implements Judge {
         );
       return false;
     }
-    const isDue = isDelivered && envoy.placement() === placement && serverOf(this.#scene, envoy) !== undefined;
-    if (!isDue) return true;
+    const hasStayed = envoy.placement() === placement && serverOf(this.#scene, envoy) !== undefined;
+    if (!isDelivered || !this.#scene.judges("P2 a machine stays served after a delivered push", hasStayed)) return true;
     if (!this.#scene.judges("P2 no fault has followed a delivered push", world.calm.holdsSince(sent.sentUs, "fleet")))
       return true;
     this.#scene.fail("P2", sent.to, `${hostname} does not run, although the push was delivered`);
@@ -171,8 +172,10 @@ export class Pushes implements Judge {
 
   /** An agent that starts runs in any case. */
   #isOpen({ envoy, sent, life }: Owed): boolean {
-    if ((this.#ran.get(envoy)?.atUs ?? -1) >= sent.sentUs || envoy.life() !== life) return false;
-    return Boolean(envoy.work?.policy?.catalog);
+    const hasRun = (this.#ran.get(envoy)?.atUs ?? -1) >= sent.sentUs;
+    if (!hasRun && envoy.life() === life && envoy.work?.policy?.catalog) return true;
+    this.#scene.judges("P2 a pushed agent keeps its process and catalog until it runs", hasRun);
+    return false;
   }
 
   /** Whether the machine has failed over since the push, its bolt has lost its database or forgotten it, or either has a clone. */
@@ -220,7 +223,7 @@ export class Pushes implements Judge {
     if (new Set(report.envoys.map(({ envoy }) => envoy)).size < report.envoys.length)
       return fail("lists a machine twice");
     if (dryRun && report.counts.delivered > 0) return fail("is delivered, although it is a dry run");
-    const isCut = report.envoys.length >= pushLimits.listed;
+    const isCut = !this.#scene.judges("P2 all pushed machines fit an answer", report.envoys.length < pushLimits.listed);
     for (const result of isCut ? [] : (["delivered", "queued", "unreachable"] as const)) {
       if (report.envoys.filter((one) => one.result === result).length !== report.counts[result])
         return fail(`counts other machines as ${result} than it lists`);
@@ -239,14 +242,10 @@ export class Pushes implements Judge {
       const isAsked = placement !== null && (bolt === null || bolt === placement.owner);
       const isHere = isAsked && world.byId(placement.owner)?.genesis() === sent.to.genesis();
       const isSame = !envoy.departures.hasAnySince(0) && envoy.saved?.receipt.message.hostname === hostname;
-      if (
-        !isServed ||
-        !isHere ||
-        !(isCalm || (isAtHome && isSame)) ||
-        missing.some((one) => one.bolt === placement.owner) ||
-        !chooses(choice, envoy.id, hostname)
-      )
-        continue;
+      if (!isServed || !isHere || !chooses(choice, envoy.id, hostname)) continue;
+      if (!this.#scene.judges("P2 a chosen machine has settled", isCalm || (isAtHome && isSame))) continue;
+      const isHeard = missing.every((one) => one.bolt !== placement.owner);
+      if (!this.#scene.judges("P2 a chosen machine's bolt has answered a push", isHeard)) continue;
       chosen++;
       if (!isCut && !report.envoys.some((one) => one.envoy === envoy.id)) return fail(`leaves out ${hostname}`);
     }

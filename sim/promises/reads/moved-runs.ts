@@ -55,7 +55,7 @@ export function cameAlong(evidence: Evidence, machine: KeyHistory, taken: Acknow
   if (
     scene.struck.excuses("agent image", [machine.agent], past) ||
     scene.struck.excuses("twin", keepers, past) ||
-    scene.history.hasRewoundSince(taken.atUs, keepers, toUs)
+    !scene.judges("P4 no restore has lost a moved run", !scene.history.hasRewoundSince(taken.atUs, keepers, toUs))
   )
     return false;
   const first = sessions.findLastIndex((session) => session.fromUs <= taken.atUs);

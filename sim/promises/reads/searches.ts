@@ -25,13 +25,16 @@ export function searchJudge(scene: Scene): Judge {
     audit(audit) {
       const { envoys, processes, turn } = scene.world;
       const server = audit.members[turn % audit.members.length];
-      if (server === undefined || processes.length > serversMax) return;
+      if (server === undefined || !scene.judges("P9 a searched spanner is small", processes.length <= serversMax))
+        return;
       const whole = readAll(audit, server, {});
-      if (whole === null) return;
+      if (!scene.judges("P9 a searched log is read to its end", whole !== null) || whole === null) return;
       const judge = (subject: Subject, search: Partial<JournalListRequest>, laterName?: string): void => {
         const found = readAll(audit, server, search);
-        if (found === null) return;
-        const read = whole.entries.filter(({ bolt }) => whole.live.includes(bolt) && found.live.includes(bolt));
+        if (!scene.judges("P9 a search is read to its end", found !== null) || found === null) return;
+        const read = whole.entries.filter(({ bolt }) =>
+          scene.judges("P9 an entry's bolt answers a search", whole.live.includes(bolt) && found.live.includes(bolt)),
+        );
         const wrong = whySearchWrong(
           subject,
           read,
