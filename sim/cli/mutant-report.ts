@@ -29,7 +29,8 @@ export interface MutantReport {
   readonly took_turns_with: readonly string[];
   /** Whether it was found, or a run with it alone had another fingerprint. Null for a survivor without a switch. */
   readonly changes_run: boolean | null;
-  /** Only if it survived the seeds: in how many written scenarios it made a difference, and the one that it failed. */
+  /** Only if it survived the seeds: the written scenarios, those in which it made a difference, and the one it failed. */
+  readonly scenarios?: number;
   readonly scenarios_changed?: number;
   readonly scenario?: string;
   /** Only with `--explore`: the number of orders at which the search ended. */
@@ -74,6 +75,7 @@ export function withWritten(report: MutantReport, score: Score, files: readonly 
     oracle: found?.oracle ?? null,
     text: found?.text ?? null,
     changes_run: changesRun || report.changes_run,
+    scenarios: files.length,
     scenarios_changed: struck.length,
     ...(scenario !== undefined && { scenario }),
   };
@@ -92,7 +94,7 @@ export function summaryText(reports: readonly MutantReport[]): string {
   const killed = reports.filter(({ result }) => result === "killed").length;
   const findable =
     killed + reports.filter(({ result, changes_run }) => result === "survived" && changes_run !== false).length;
-  const rest = findable === reports.length ? "" : `; ${killed} of the ${findable} that change a run and are not broken`;
+  const rest = findable === reports.length ? "" : `, or of ${findable} without those that are broken or change no run`;
   return `${killed} of ${reports.length} killed${rest}`;
 }
 
@@ -119,8 +121,9 @@ function resultText({ result, seeds_played: played, depth, oracle, text, scenari
 function survivorLines(report: MutantReport): string[] {
   const rivals = report.took_turns_with.map((name) => `took turns with ${name}, because they fail only together`);
   if (report.depth !== undefined) return [report.bug];
-  const { scenarios_changed: changed, changes_run: changesRun } = report;
-  const written = changed === undefined ? [] : [`made a difference in ${countText(changed, "written scenario")}`];
+  const { scenarios, scenarios_changed: changed, changes_run: changesRun } = report;
+  const written =
+    scenarios === undefined ? [] : [`made a difference in ${changed} of ${countText(scenarios, "written scenario")}`];
   const effect = changesRun === null ? [] : [changesRun ? "changes a run" : "changed no run"];
   return [report.bug, reachText(report), ...written, ...effect, ...rivals];
 }

@@ -148,9 +148,9 @@ test("written scenarios find a bug that the seeds miss, and the summary counts o
     "--seeds=1..1",
   );
   expect(stdout).toMatch(
-    /unnoted .* killed in .*pinned.yaml by expect[^]*in 1 written scenario\n +changed no run\n[^]* changes a run\n/u,
+    /unnoted .* killed in .*pinned.yaml by expect[^]*in 1 of \d written scenarios?\n +changed no run\n[^]* changes a run\n/u,
   );
-  expect(stdout).toContain("1 of 3 killed; 1 of the 2 that change a run");
+  expect(stdout).toContain("1 of 3 killed, or of 2 without");
   expect(status).toBe(1);
 });
 
