@@ -64,10 +64,19 @@ async function startPair(regions: Regions, settings: object = {}): Promise<[Host
   return [near, await regions.startBolt(1, near, settings)];
 }
 
-/** The seconds from the answer to a publish until the other bolt has its files. */
+/** The seconds from the start of a publish until the other bolt has its files. */
 async function timeFetch(near: HostedBolt, far: HostedBolt, files: Files): Promise<number> {
-  await publish(near, files);
-  return secondsUntil("the files have not arrived", () => holds(far, files));
+  const published = publish(near, files);
+  const [seconds] = await Promise.all([secondsUntil("the files have not arrived", () => holds(far, files)), published]);
+  return seconds;
+}
+
+/** A publish is answered only once another bolt has its files, and some trials act before that. */
+async function beginPublish(...terms: Parameters<typeof publish>): Promise<void> {
+  const [bolt] = terms;
+  const { rows } = await bolt.status();
+  const isStored = async (): Promise<boolean> => (await bolt.status()).rows > rows;
+  await Promise.race([publish(...terms), secondsUntil("the version is not stored", isStored)]);
 }
 
 async function push(bolt: HostedBolt): Promise<void> {
@@ -122,7 +131,7 @@ async function withABreak(report: Report, regions: Regions): Promise<void> {
   const line = { roundTripMs: 200, mbitPerS: 10 };
   await regions.setLine(1, line);
   const before = regions.receivedBytes(1);
-  await publish(near, files);
+  await beginPublish(near, files);
   await secondsUntil("half the file has not crossed", () => regions.receivedBytes(1) - before > files.big / 2);
   await regions.setLine(1, "cut");
   await secondsUntil("the link has not broken", async () => (await breaksAt(far)) > 0, 100);
@@ -174,7 +183,7 @@ async function withAHalt(report: Report, regions: Regions, { runs }: WanSizes): 
   for (const { agent } of await regions.startMachines(near, 0, 1)) await agent.kill();
   await regions.setLine(1, { roundTripMs: 200, mbitPerS: 1 });
   const files = { big: 15 * mebibyte };
-  await publish(near, files, "two", "staged");
+  await beginPublish(near, files, "two", "staged");
   const rowsAt = async (bolt: HostedBolt): Promise<number> => (await bolt.status()).rows;
   const taken: number[] = [];
   for (let run = 0; run < 2 * runs; run++) {
