@@ -29,7 +29,7 @@ import { whyNoWrites } from "../../../storage.ts";
 import { offer } from "./hand-over.ts";
 import { isMovable, offeredBack } from "./arrivals.ts";
 import * as refusals from "../refusals.ts";
-import { refuseHandOver, type EnvoysRoom, type EnvoysContext } from "../state.ts";
+import { envoysLimits, refuseHandOver, type EnvoysRoom, type EnvoysContext } from "../state.ts";
 import { accepts, whyNotAccepted } from "../../../accepted-bolts.ts";
 import { isOfflineEphemeral } from "../ephemeral/silence.ts";
 import type { FleetWorld } from "../../world.ts";
@@ -40,7 +40,7 @@ export type DrainRequest = Exclude<MoveRequest, RebalanceRequest>;
 export const moveInterval: Micros = ofMs(1_000);
 /** Envoys checked in one step, so that none takes long. */
 const movePageMax = 2_000;
-/** Open offers of a drain or a rebalance. A stream serves 64 calls, and others, such as pushes, need some of them. */
+/** Open offers to one target. A stream serves 64 calls, and others, such as pushes, need some of them. */
 const openOffersMax = 50;
 
 /** Why this request cannot be carried out now; null when it can. */
@@ -140,9 +140,15 @@ export function beginMoves(
   begin: (envoy: EnvoyId) => boolean,
 ): Micros {
   const stepsPerS = Math.ceil(perS / openOffersMax);
-  const most = Math.floor(perS / stepsPerS);
+  const busiest = Math.max(
+    0,
+    ...Map.groupBy(room.offers.values(), (to) => to)
+      .values()
+      .map(({ length }) => length),
+  );
+  const most = Math.min(Math.floor(perS / stepsPerS), openOffersMax - busiest, envoysLimits.offers - room.offers.size);
   for (let looks = 0, begun = 0; looks < movePageMax; looks++) {
-    if (begun === most || room.offers.size >= openOffersMax) return ofMs(Math.ceil(1_000 / stepsPerS));
+    if (begun >= most) return ofMs(Math.ceil(1_000 / stepsPerS));
     const envoy = stack.pop();
     if (envoy === undefined) break;
     if (begin(envoy)) begun++;

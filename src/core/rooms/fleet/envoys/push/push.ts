@@ -102,11 +102,13 @@ export function push(room: EnvoysRoom, caller: PushCaller, order: PushOrder, ctx
   const isFull = hops === 0 && [...jobs.values()].filter((job) => !job.order.hops).length >= pushLimits.jobs;
   if (isFull || hops > pushLimits.hops) return refusePush(caller, refusals.busy, ctx);
   const { left, unknown } = chosenBy(room, order);
+  const sources = new Map(id === undefined || hops > 0 ? [] : [...come].map(([envoy, { value }]) => [envoy, value]));
   const job: PushJob = {
     caller,
     order,
-    left,
-    sources: new Map(id === undefined || hops > 0 ? [] : [...come].map(([envoy, { value }]) => [envoy, value])),
+    // Arrivals go first, while their sources still remember the order.
+    left: left.toSorted((a, b) => Number(sources.has(a)) - Number(sources.has(b))),
+    sources,
     underway: 0,
     counts: { delivered: 0, queued: 0, unreachable: 0 },
     envoys: [],
@@ -233,7 +235,7 @@ export function onPushAsked(room: EnvoysRoom, asked: PassedPage, outcome: CallOu
   if (job === undefined) return;
   const report = reportIn(outcome);
   job.underway -= asked.envoys.length;
-  job.left.push(...asked.envoys.filter((envoy) => report?.unknown.includes(envoy) ?? true));
+  job.left.unshift(...asked.envoys.filter((envoy) => report?.unknown.includes(envoy) ?? true));
   answerIfDone(room, asked.job, job, ctx);
 }
 

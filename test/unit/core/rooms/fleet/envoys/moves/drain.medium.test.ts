@@ -307,3 +307,21 @@ test("a drain keeps a high rate, with fewer offers at once than a stream serves"
   expect(offers).toHaveLength(150);
   expect(Math.max(...bursts.map(({ length }) => length))).toBeLessThan(servedCallsMax);
 });
+
+test("a drain to several distant bolts keeps a high rate", () => {
+  const verdict = playLines([
+    "name: far",
+    "bolts: {count: 5, checkin: 5m}",
+    "network: {latency: 140ms..140ms}",
+    "steps:",
+    "  - {at: 0s, do: found, on: b1}",
+    "  - {at: 1s, do: admit, bolts: [b2, b3, b4, b5], by: b1}",
+    '  - {at: 30s, do: enroll, on: b1, envoys: 300, hostname: "web{n}.b1.example.com"}',
+    "settle: 30s",
+  ]);
+  const request = { type: "start", to: null, perS: 200, dryRun: false } as const;
+  const { world } = verdict.run;
+  world.ask(verdict.run.bolt("b1"), { type: "drain", bolt: "b1", to: null, request }, () => {});
+  world.run(world.loop.nowUs + 3_200_000);
+  expect(report(verdict, "b1").left).toBe(0);
+});

@@ -210,8 +210,9 @@ test.each([
   expect(checkIn(north, "web1")).toMatchObject({ type: "placed", isPushed: true });
 });
 
-test("CV-13 a target asks about its arrivals page by page, so that its calls do not fill the stream", () => {
+test("CV-13 a target asks about its arrivals first, and page by page, so that its calls do not fill the stream", () => {
   const { harness, north, west } = twoBolts();
+  for (let at = 0; at < 500; at++) checkIn(west, `own${at}`);
   for (let at = 2; at <= 600; at++) checkIn(north, `web${at}`);
   for (let at = 1; at <= 600; at++) {
     north.execute({ ...move, envoy: hostOf(`web${at}`) });
