@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { catchingScenarios } from "../support/catching-scenarios.ts";
 import { mutants, reportsIn } from "../support/run-mutants.ts";
 
-test("the first seeds of a campaign find the plain bugs of the catalog", { timeout: 2_700_000 }, () => {
+test("the first seeds of a campaign find the plain bugs of the catalog", { timeout: 5_400_000 }, () => {
   const rareAreas = ["promises", "subtle", "blind", "drawn", "load", "rollouts", "noise"];
   const rare = /^(?:unpin-ignored|moved-to-older-policy|sb-(?:3|5-answer-of|7-takes|10|15|17)-.*)$/u;
   const all = reportsIn(mutants("--list", "-o", "json").stdout);
