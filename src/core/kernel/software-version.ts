@@ -2,7 +2,7 @@
  * The version of this build, such as 0.2.0+20261227120000.g3e3ae24e, which the build writes here once the
  * programs are joined. The core gets the version from its host, so no simulation depends on the commit.
  */
-export const softwareVersion: string = "0.7.0+0.unknown";
+export const softwareVersion: string = "0.8.0+0.unknown";
 
 /** The version without a commit, which the releases 91571c5 and 3e3ae24 and simulated agents report. */
 export const plainVersion = "0.1.0";
