@@ -3,9 +3,8 @@
  * The time limits only end what hangs; a test that is long by nature names its own.
  */
 import { readdirSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
-import { defineConfig, type Plugin, type TestProjectInlineConfiguration } from "vitest/config";
+import { join } from "node:path";
+import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { chosenSizes, folderSizes, sizeOf } from "./src/packaging/ci/test-sizes.ts";
 import { waitTimeoutMs } from "./test/support/timeouts.ts";
@@ -17,9 +16,12 @@ if (process.env["NODE_EXTRA_CA_CERTS"] === systemCertificates) {
   process.env["npm_config_cafile"] ??= systemCertificates;
 }
 
-const top = fileURLToPath(new URL(".", import.meta.url));
+const top = import.meta.dirname;
+// Workers, their threads and the programs that tests start strip and compile each file once.
+process.env["NODE_COMPILE_CACHE"] ??= join(top, ".build/compiled");
 const sizes = chosenSizes(process.env);
 const isSmall = sizes.join() === "small";
+const product = new RegExp(`^${RegExp.escape(top)}/(?:src|sim|transports)/`, "u");
 const folders = Object.keys(folderSizes);
 const otherSizes = readdirSync(join(top, "test"), { recursive: true, encoding: "utf8" })
   .map((name) => `test/${name}`)
@@ -37,15 +39,12 @@ const shared: Options = {
   maxWorkers: isSmall ? 3 : 4,
   testTimeout: waitTimeoutMs + (isSmall ? 60_000 : 480_000),
   hookTimeout: waitTimeoutMs + 60_000,
-  server: { deps: { external: [/\/\.build\/(src|sim|transports)\//u] } },
+  // Node loads the product itself, several times as fast as vitest does. Only vitest would see edits while it watches.
+  server: { deps: { external: process.argv.includes("run") ? [product] : [] } },
   // A question to a real server costs a TLS handshake, which is too much to repeat every 50 ms, the default.
   expect: { poll: { timeout: waitTimeoutMs, interval: 250 } },
   globalSetup: [".ci/ready-to-test.mjs"],
-  setupFiles: [
-    fileURLToPath(new URL("./test/support/equal-bytes.ts", import.meta.url)),
-    fileURLToPath(new URL("./test/support/property-seeds.ts", import.meta.url)),
-    fileURLToPath(new URL("./test/support/tuned-engine.ts", import.meta.url)),
-  ],
+  setupFiles: ["equal-bytes", "property-seeds", "tuned-engine"].map((name) => join(top, `test/support/${name}.ts`)),
 };
 
 const special: Readonly<Record<string, Options>> = {
@@ -76,29 +75,10 @@ class InProjectOrder extends BaseSequencer {
   }
 }
 
-/**
- * Gives tests the product as compiled modules. Node loads these directly, which is several times as quick as through
- * vitest, and saves an eighth of the time of simulations. A run that watches for edits reads the sources instead.
- */
-function compiledProduct(): Plugin {
-  let isWatching = false;
-  return {
-    name: "compiled-product",
-    enforce: "pre",
-    configureVitest: ({ vitest }) => void (isWatching = vitest.config.watch),
-    resolveId(id, importer) {
-      if (isWatching || importer === undefined || !id.startsWith(".")) return null;
-      const path = relative(top, resolve(dirname(importer), id));
-      return /^(src|sim|transports)\/.*\.ts$/u.test(path) ? join(top, ".build", path.replace(/ts$/u, "js")) : null;
-    },
-  };
-}
-
 export default defineConfig({
   test: {
     sequence: { sequencer: InProjectOrder },
     projects: projects.map((name) => ({
-      plugins: [compiledProduct()],
       test: { ...shared, name, include: [`test/${name}/**/*.test.ts`], exclude: otherSizes, ...special[name] },
     })),
   },

@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { isInstalling, ready, root } from "./ready.mjs";
 
 if (!isInstalling) {
-  await ready();
-  await import("../.build/src/packaging/manual/main.js");
+  ready();
+  await import("../src/packaging/manual/main.ts");
   putBackFolder();
 }
 

@@ -1,9 +1,9 @@
-/** Before the first test of a project: what it loads or starts is built from the sources that lie here now. */
+/** Before the first test of a project: what it starts is built from the sources that lie here now. */
 import { ready } from "./ready.mjs";
 
 /** The projects that start no built program. */
 const inProcess = ["fast", "tidy"];
 
 export function setup({ name }) {
-  return ready(inProcess.includes(name) ? ["scripts", "manual"] : undefined);
+  ready(inProcess.includes(name) ? ["manual"] : undefined);
 }

@@ -1,22 +1,23 @@
-/** The entry of the built vigosim. It runs the bundle of main.ts, which lies beside it, from cached code. */
+/** The entry of the built vigosim and of its threads. It runs the bundle of main.ts, which lies beside it, from cached code. */
 import { startBundle } from "../src/adapters/os/cached-start.ts";
 import { tuneEngine } from "./cli/engine-flags.ts";
 
 const { fileURLToPath } = process.getBuiltinModule("node:url");
 const { cachedDataVersionTag } = process.getBuiltinModule("node:v8");
+const { isMainThread } = process.getBuiltinModule("node:worker_threads");
 const load = process.getBuiltinModule("node:module").createRequire(import.meta.url);
 const words = process.argv.slice(2);
 
 // V8 accepts cached code only under the flags with which it was saved, so they are set before it is loaded.
-tuneEngine();
+if (isMainThread) tuneEngine();
 const flags = cachedDataVersionTag();
 startBundle({
   program: "vigosim",
   path: fileURLToPath(new URL("program.cjs", import.meta.url)),
   url: import.meta.url,
-  group: groupOf(words),
+  group: isMainThread ? groupOf(words) : "run",
   // A large fleet is played under other flags.
-  isTypical: (code) => code <= 1 && cachedDataVersionTag() === flags,
+  isTypical: (code) => isMainThread && code <= 1 && cachedDataVersionTag() === flags,
   // The commands `real` and `bench` ask for their modules by URL.
   require: (name): unknown => load(name.startsWith("file:") ? fileURLToPath(name) : name),
 });

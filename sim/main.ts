@@ -2,6 +2,7 @@
  * vigosim: plays scenarios of spanners in simulated time. Exit codes: 0 passed, 1 something was violated, 2 bad usage
  * or a bad file, 141 when the reader of its output left.
  */
+import { isMainThread } from "node:worker_threads";
 import { Command, CommanderError } from "commander";
 import { codedLine } from "../src/core/kernel/refusal.ts";
 import { exitOnClosedOutput } from "../src/adapters/terminal/closed-output.ts";
@@ -26,52 +27,58 @@ import { addReplay } from "./cli/replay-command.ts";
 import { addRun } from "./cli/run-command.ts";
 import { addSweep } from "./cli/sweep-command.ts";
 import { outOfMemory } from "./host/heap.ts";
+import { serveWork } from "./cli/thread-work.ts";
 import { LostOrder } from "./cli/threads.ts";
 import { addAuthoring } from "./cli/authoring-commands.ts";
 
-const root = new Command("vigosim")
-  .description("Plays scenarios of spanners: many bolts, a bad network, crashes, and what must hold all the same.")
-  .version(softwareVersion, "--version", "print the version")
-  .configureOutput({ outputError: (text, write) => write(usageText(text, "vigosim")) })
-  .exitOverride()
-  .addHelpText(
-    "after",
-    `
+if (isMainThread) runCommand();
+else serveWork();
+
+function runCommand(): void {
+  const root = new Command("vigosim")
+    .description("Plays scenarios of spanners: many bolts, a bad network, crashes, and what must hold all the same.")
+    .version(softwareVersion, "--version", "print the version")
+    .configureOutput({ outputError: (text, write) => write(usageText(text, "vigosim")) })
+    .exitOverride()
+    .addHelpText(
+      "after",
+      `
 A first round:
   vigosim list                      what ships
   vigosim new first.yaml            a commented scenario to start from
   vigosim run first.yaml            play it; the line it prints names the seed
   vigosim run scenarios --seeds 1..20`,
-  );
-addRun(root);
-addPlayground(root);
-addReal(root);
-addFuzz(root);
-addExplore(root);
-addCampaign(root);
-addSweep(root);
-addMerge(root);
-addAuthoring(root);
-addExplain(root);
-addMutants(root);
-addCompare(root);
-addReplay(root);
-addBench(root);
-addImport(root);
-addRehearse(root);
-readTypedValues(root);
+    );
+  addRun(root);
+  addPlayground(root);
+  addReal(root);
+  addFuzz(root);
+  addExplore(root);
+  addCampaign(root);
+  addSweep(root);
+  addMerge(root);
+  addAuthoring(root);
+  addExplain(root);
+  addMutants(root);
+  addCompare(root);
+  addReplay(root);
+  addBench(root);
+  addImport(root);
+  addRehearse(root);
+  readTypedValues(root);
 
-exitOnClosedOutput();
-// The built vigosim is a script, so it cannot use `await` at its top level.
-let isDone = false;
-void root
-  .parseAsync(process.argv)
-  .catch(reportFailure)
-  .then(() => (isDone = true));
-// A command that waits for something that never comes must not look as if it had passed.
-process.once("exit", (code) => {
-  if (!isDone && code === 0) process.exitCode = 1;
-});
+  exitOnClosedOutput();
+  // The built vigosim is a script, so it cannot use `await` at its top level.
+  let isDone = false;
+  void root
+    .parseAsync(process.argv)
+    .catch(reportFailure)
+    .then(() => (isDone = true));
+  // A command that waits for something that never comes must not look as if it had passed.
+  process.once("exit", (code) => {
+    if (!isDone && code === 0) process.exitCode = 1;
+  });
+}
 
 function reportFailure(error: unknown): void {
   if (error instanceof CommanderError) process.exitCode = error.exitCode === 0 ? 0 : 2;

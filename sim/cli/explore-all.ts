@@ -9,7 +9,7 @@ import { failureKeyOf } from "../fuzz/shrink.ts";
 import { unwrittenText, writePieces } from "../host/out-file.ts";
 import { contentText } from "../scenario/content-text.ts";
 import { amount } from "./campaign-text.ts";
-import { inThreads } from "./threads.ts";
+import { inThreads, threadOf } from "./threads.ts";
 
 export interface Exploration {
   readonly depth: number;
@@ -56,8 +56,7 @@ export async function* exploreAll(asked: Exploration): AsyncGenerator<{ level: L
   }
   const causes = new Set<string | null>();
   let level: Level | undefined;
-  const program = new URL("./explore-worker.js", import.meta.url);
-  for await (const result of inThreads<Part, PartResult>(program, orders, parts(), jobs)) {
+  for await (const result of inThreads<Part, PartResult>(threadOf("explore", orders), parts(), jobs)) {
     const { part, of } = required(given.shift(), "a thread has explored a part that it was not given");
     const { depth } = part;
     const before = level?.depth === depth ? level : { parts_done: 0, states: 0, meetings: 0 };

@@ -1,4 +1,4 @@
-/** A thread that explores the parts of `exploreAll`. */
+/** The entry of a build with a planted bug, whose thread explores small histories. */
 import "../../src/adapters/crypto/install-sha256.ts";
 import { workerData } from "node:worker_threads";
 import { Explorer, type Part } from "../fuzz/explore/explorer.ts";

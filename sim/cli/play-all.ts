@@ -7,7 +7,7 @@ import type { ScenarioFile } from "../host/files.ts";
 import { isLarge } from "../host/heap.ts";
 import type { RunMode } from "../report/verdict-text.ts";
 import { playOrder, type PlayOrder, type PlayResult } from "./play-order.ts";
-import { inThreads } from "./threads.ts";
+import { inThreads, threadOf } from "./threads.ts";
 
 /** The data that a worker starts with. */
 export interface WorkerStart {
@@ -24,7 +24,7 @@ export async function* playAll(
 ): AsyncGenerator<PlayResult> {
   if (jobs > 1 || files.some(({ scenario }) => isLarge(scenario))) {
     const start: WorkerStart = { files, mode };
-    yield* inThreads<PlayOrder, PlayResult>(new URL("./play-worker.js", import.meta.url), start, orders, jobs);
+    yield* inThreads<PlayOrder, PlayResult>(threadOf("run", start), orders, jobs);
     return;
   }
   for (let next = orders.next(); next.done !== true; next = orders.next()) {

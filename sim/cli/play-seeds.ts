@@ -44,7 +44,7 @@ export async function* playSeeds(seeds: Iterable<Seed>, search: Search): AsyncGe
     for (const seed of seeds) yield { ...seed, inBytes, realCrypto, known };
   }
   const work = {
-    program: new URL("./campaign-worker.js", import.meta.url),
+    name: "fuzz" as const,
     doneText: (done: number) => countText(done, "seed"),
     lost: lostResult,
     onResult: ({ failure }: SeedResult) => {

@@ -31,7 +31,7 @@ import { fittingFiles } from "../host/heap.ts";
 import { moment, whole, workers } from "./option-values.ts";
 import { canWrite, unwrittenText, writePieces } from "../host/out-file.ts";
 import { withProgress } from "./progress.ts";
-import { inThreads } from "./threads.ts";
+import { inThreads, threadOf } from "./threads.ts";
 
 interface RehearseOptions {
   readonly stacks: string;
@@ -111,8 +111,8 @@ async function rehearse(file: string, options: RehearseOptions): Promise<void> {
   const chosen = casesFor(stage, options);
   if (!chosen.ok) return refuse(chosen.refusal);
   if (out !== undefined && !canWrite({ out })) return;
-  const program = new URL("./rehearse-worker.js", import.meta.url);
-  const outcomes = inThreads<Case, Outcome<PlayedCase>>(program, stage, chosen.value.values(), options.jobs);
+  const thread = threadOf("rehearse", stage);
+  const outcomes = inThreads<Case, Outcome<PlayedCase>>(thread, chosen.value.values(), options.jobs);
   const cases: PlayedCase[] = [];
   for await (const outcome of withProgress(outcomes, chosen.value.length, true)) {
     if (!outcome.ok) return refuse(outcome.refusal);

@@ -4,7 +4,8 @@
  */
 import { spanText } from "../report/verdict-text.ts";
 import { progressEveryMs, withProgress } from "./progress.ts";
-import { hangMs, inThreads, LostOrder } from "./threads.ts";
+import type { WorkName } from "./thread-work.ts";
+import { hangMs, inThreads, LostOrder, threadOf } from "./threads.ts";
 
 export interface Limits {
   readonly jobs: number;
@@ -20,8 +21,8 @@ export interface Limits {
 }
 
 interface Work<Order, Result> {
-  /** The program of the threads. Its data is an `Int32Array`, whose first number becomes 1 when the time is over. */
-  readonly program: URL;
+  /** Its threads start with an `Int32Array`, whose first number becomes 1 when the time is over. */
+  readonly name: WorkName;
   /** How a line of progress says that so many orders are done. */
   readonly doneText: (done: number) => string;
   /** The result of an order that hung or ran out of memory. */
@@ -37,7 +38,7 @@ const overtimeMs = 60_000;
 /** Yields the results in the sequence of the orders. */
 export async function* supervised<Order, Result>(
   orders: Iterable<Order>,
-  { program, doneText, lost, onResult }: Work<Order, Result>,
+  { name, doneText, lost, onResult }: Work<Order, Result>,
   { jobs, minutes = Infinity, stop, count, printsEach = false, realCrypto = false }: Limits,
 ): AsyncGenerator<Result> {
   const slowness = realCrypto ? 10 : 1;
@@ -76,7 +77,7 @@ export async function* supervised<Order, Result>(
   const timers = [setInterval(showProgress, progressEveryMs), setInterval(watchTheEnd, tickMs)];
   const supervision = { afterMs: slowness * hangMs, giveUp: giveUp.signal, resultOf: lost, onResult: tally };
   try {
-    yield* withProgress(inThreads(program, stopFlag, inTime(), jobs, supervision), barLength, !printsEach);
+    yield* withProgress(inThreads(threadOf(name, stopFlag), inTime(), jobs, supervision), barLength, !printsEach);
   } finally {
     for (const timer of timers) clearInterval(timer);
   }

@@ -31,7 +31,7 @@ import { format, interval, overrides, type Interval } from "./option-values.ts";
 import { runShard, withShardOptions, type ShardOptions } from "./shard-runner.ts";
 import { supervised } from "./supervised-threads.ts";
 import { figuresOption, reportSweep, type SweepReportOptions } from "./sweep-report.ts";
-import type { SweepOrder } from "./sweep-worker.ts";
+import type { SweepOrder } from "./sweep-order.ts";
 import { withModeOptions } from "./mode-options.ts";
 
 interface SweepOptions extends ShardOptions, Omit<SweepReportOptions, "out"> {
@@ -164,7 +164,7 @@ function playRuns(
     }
   }
   const work = {
-    program: new URL("./sweep-worker.js", import.meta.url),
+    name: "sweep" as const,
     doneText: (done: number) => `${played + done} of ${countText(end - first, "run")}`,
     lost: (_: SweepOrder, why: string) => unmeasured(`lost: ${why}`),
     onResult: ({ run }: Measured) => run.failed === true,

@@ -3,9 +3,11 @@
  * work. The results come in the sequence in which the orders were given, whichever thread finishes first.
  */
 import { once, setMaxListeners } from "node:events";
+import { extname } from "node:path";
 import { parentPort, Worker, type ResourceLimits } from "node:worker_threads";
 import { required } from "../../src/core/kernel/assert.ts";
 import { errorCode } from "../host/failures.ts";
+import type { WorkName } from "./thread-work.ts";
 
 /**
  * A thread that plays gets a young generation four times as large as V8's own choice: a check-in leaves little behind,
@@ -34,10 +36,19 @@ interface Supervision<Order, Result> {
   readonly onResult?: ((result: Result) => void) | undefined;
 }
 
-/** Starts up to `jobs` threads of a program that calls `serveOrders`, each with `start` as its data. */
+/** A program that calls `serveOrders`, and the data that it starts with. */
+interface Thread {
+  readonly program: URL;
+  readonly workerData?: unknown;
+}
+
+export function threadOf(work: WorkName, start: unknown): Thread {
+  return { program: new URL(`../main${extname(import.meta.url)}`, import.meta.url), workerData: { work, start } };
+}
+
+/** Starts up to `jobs` such threads. */
 export async function* inThreads<Order, Result>(
-  program: URL,
-  start: unknown,
+  { program, workerData }: Thread,
   orders: Iterator<Order>,
   jobs: number,
   supervision?: Supervision<Order, Result>,
@@ -52,7 +63,7 @@ export async function* inThreads<Order, Result>(
     while (results.length < aheadMax && (idle.length > 0 || workers.size < jobs)) {
       const next = orders.next();
       if (next.done === true) return;
-      const worker = idle.pop() ?? new Worker(program, { workerData: start, resourceLimits: playingThread });
+      const worker = idle.pop() ?? new Worker(program, { workerData, resourceLimits: playingThread });
       workers.add(worker);
       const result = work(worker, next.value);
       // It is awaited later; until then a rejection must not count as unhandled.

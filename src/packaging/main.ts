@@ -8,7 +8,7 @@ import { refusalText } from "../adapters/terminal/refusal-text.ts";
 import { processors } from "../programs/admin-api/bootstrap/agent-files.ts";
 import { makeRelease, parts, type ReleaseOptions } from "./release.ts";
 
-const checkout = fileURLToPath(new URL("../../..", import.meta.url));
+const checkout = fileURLToPath(new URL("../..", import.meta.url));
 const built = join(checkout, ".build");
 const flags = new Command("npm run release --")
   .description("Makes single files, Debian packages and images of this checkout, with checksums, SBOM and licenses.")

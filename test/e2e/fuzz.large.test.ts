@@ -15,7 +15,7 @@ const program = "node .build/run/sim/cli/nightly/main.js";
 /** This checkout as links, but for its tests, the built programs, and scripts that take their place for the top. */
 function checkout(): string {
   const folder = tempFolder();
-  link(folder, "", [".ci", ".build", ".git", ".ready", "src", "test"]);
+  link(folder, "", [".ci", ".build", ".git", "src", "test"]);
   const scripts = readdirSync(join(top, ".ci"));
   for (const [below, copied] of [
     [".ci", scripts],

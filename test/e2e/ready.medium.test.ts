@@ -45,20 +45,22 @@ beforeEach(() => {
     cpSync(join(top, path), join(folder, path), { recursive: true });
   put("package.json", '{"name":"tiny","version":"1.0.0","type":"module"}');
   putLock("1.0.0");
-  put(
-    "tsconfig.json",
-    '{"extends":"./tsconfig.base.json","compilerOptions":{"types":["node"]},"include":["src/programs"]}',
-  );
   for (const path of entryPoints.server) put(path, "");
   put("src/programs/server/main.ts", program);
   put(
     ".ci/tiny.mjs",
-    'import { run } from "../src/programs/bin/run.mjs";\nawait run("src/programs/server/main.js", ["vigolicense", "scripts"]);\n',
+    'import { run } from "../src/programs/bin/run.mjs";\nawait run("src/programs/server/main.js", ["vigolicense"]);\n',
   );
   put(
     "bin/npm",
     `#!${process.execPath}
 import { appendFileSync, cpSync, existsSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
+if (process.argv[2] === "ping") process.exit(existsSync("npm-offline") ? 1 : 0);
+if (existsSync("npm-hangs")) {
+  rmSync("npm-hangs");
+  for (const parent = process.ppid; process.ppid === parent; ) await new Promise((done) => setTimeout(done, 20));
+  process.exit(1);
+}
 appendFileSync("npm.log", process.argv.slice(2).join(" ") + "\\n");
 if (existsSync("npm-fails")) {
   rmSync("npm-fails");
@@ -67,7 +69,7 @@ if (existsSync("npm-fails")) {
 }
 rmSync("node_modules", { recursive: true, force: true });
 mkdirSync("node_modules/@types", { recursive: true });
-for (const name of ["typescript-native", "@types/node", "undici-types", "esbuild", "rolldown"]) {
+for (const name of ["typescript-native", "@types/node", "undici-types", "esbuild"]) {
   symlinkSync(${JSON.stringify(join(top, "node_modules"))} + "/" + name, "node_modules/" + name);
 }
 cpSync("package-lock.json", "node_modules/.package-lock.json");
@@ -124,7 +126,7 @@ function begin(
   script: string,
   env: Record<string, string> = {},
   uid?: number,
-): { pid: number; kill: () => void; ended: Promise<Ended> } {
+): { pid: number; kill: () => void; err: () => string; ended: Promise<Ended> } {
   const child = spawn(process.execPath, script.split(" "), {
     cwd: folder,
     env: { ...process.env, PATH: `${join(folder, "bin")}:${process.env["PATH"] ?? ""}`, ...env },
@@ -139,7 +141,7 @@ function begin(
   });
   child.stderr.setEncoding("utf8").on("data", (text: string) => (err += text));
   const ended = new Promise<Ended>((done) => child.on("close", (code) => done({ code, out, err })));
-  return { pid: child.pid ?? 0, kill: () => child.kill("SIGKILL"), ended };
+  return { pid: child.pid ?? 0, kill: () => child.kill("SIGKILL"), err: () => err, ended };
 }
 
 const start = (script = ".ci/tiny.mjs", env: Record<string, string> = {}): Promise<Ended> => begin(script, env).ended;
@@ -159,12 +161,6 @@ test("TI-19 the first start installs and compiles, the second does nothing and s
   expect(installs()).toBe(1);
 });
 
-/** What the lock says that counts. */
-function lockText(): string {
-  const numbers = readdirSync(join(folder, ".ready")).map((name) => Number(name.replace("lock.", "")));
-  return readFileSync(join(folder, ".ready", `lock.${Math.max(...numbers)}`), "utf8");
-}
-
 test("TI-19 two started at once in a bare checkout install once and both run", async () => {
   const [one, other] = await Promise.all([start(), start()]);
   expect(one.code).toBe(0);
@@ -172,28 +168,23 @@ test("TI-19 two started at once in a bare checkout install once and both run", a
   expect(installs()).toBe(1);
   const compiled = [one, other].filter(({ err }) => err.includes("compiling"));
   expect(compiled).toHaveLength(1);
-  expect(lockText()).toBe("free");
 });
 
-test("TI-19 the lock of a dead process is broken, that of a living one with another start too", async () => {
-  await startedBefore();
-  put("src/programs/server/main.ts", `${program}// another\n`);
-  const dead = begin(".ci/tiny.mjs");
-  dead.kill();
-  await dead.ended;
-  put(".ready/lock.100", `${dead.pid} 12345`);
-  expect((await start()).code).toBe(0);
-  expect(lockText()).toBe("free");
-  put(".ready/lock.200", `${process.pid} 1`);
-  put("src/programs/server/main.ts", `${program}// changed\n`);
-  expect((await start()).code).toBe(0);
+test("TI-19 a start waits for the holder of the lock, and goes on when that is killed", async () => {
+  put("npm-hangs", "");
+  const holder = begin(".ci/tiny.mjs");
+  await expect.poll(() => existsSync(join(folder, "npm-hangs"))).toBe(false);
+  const waiter = begin(".ci/tiny.mjs");
+  await expect.poll(waiter.err).toContain("waiting");
+  holder.kill();
+  expect((await waiter.ended).code).toBe(0);
 });
 
 test("TI-19 who may not write a checkout that changed is told who makes it ready", async () => {
   await startedBefore();
   put("src/programs/server/main.ts", `${program}// changed\n`);
   chmodSync(folder, 0o755);
-  chmodSync(join(folder, ".ready"), 0o555);
+  chmodSync(join(folder, ".build/.lock"), 0o444);
   // Root may write everything.
   const ended = await begin(".ci/tiny.mjs", {}, process.getuid?.() === 0 ? 65_534 : undefined).ended;
   expect(ended).toMatchObject({ code: 1, out: "" });
@@ -213,34 +204,30 @@ test("TI-19 a changed lock file installs again, and npm ci that left what is loc
   expect(installs()).toBe(2);
 });
 
-test("TI-19 a broken install is tried once more, from nothing", async () => {
+test("TI-19 a failed install is told, and the next start installs again", async () => {
   put("npm-fails", "");
-  const ended = await start();
-  expect(ended.code).toBe(0);
+  expect(await start()).toMatchObject({ code: 1, out: "", err: expect.stringContaining("could not be installed") });
+  expect((await start()).code).toBe(0);
   expect(installs()).toBe(2);
-  expect(existsSync(join(folder, "node_modules", "half"))).toBe(false);
 });
 
-test("TI-19 a second failure is told, and no lock stays", async () => {
-  const lines = ['import { appendFileSync } from "node:fs";', 'appendFileSync("npm.log", "x\\n");', "process.exit(1);"];
-  put("bin/npm", [`#!${process.execPath}`, ...lines, ""].join("\n"));
-  const ended = await start();
-  expect(ended).toMatchObject({ code: 1, out: "" });
-  expect(ended.err).toContain("could not be installed");
-  expect(installs()).toBe(2);
-  expect(lockText()).toBe("free");
+test("TI-19 without a registry, npm's cache is used, and else the registry is blamed", async () => {
+  put("npm-offline", "");
+  put("npm-fails", "");
+  expect(await start()).toMatchObject({ code: 1, err: expect.stringContaining("the registry does not answer") });
+  expect((await start()).code).toBe(0);
+  expect(readFileSync(join(folder, "npm.log"), "utf8")).toMatch(/^(?:ci .* --offline\n){2}$/u);
 });
 
-test("TI-19 a changed source is compiled, what a removed one left is taken away", async () => {
+test("TI-19 a changed source is compiled, and the chunk of a removed one is taken away", async () => {
   await startedBefore();
-  put("src/gone.ts", "export const gone: number = 1;\n");
-  await start();
-  expect(existsSync(join(folder, ".build/src/gone.js"))).toBe(true);
+  const chunks = () => readdirSync(join(folder, ".build/run"), { recursive: true }).join();
+  put("src/gone.ts", 'console.log("there");\n');
+  put("src/programs/server/main.ts", 'await import("../../gone.ts");\n');
+  expect([(await start()).out, chunks()]).toEqual(["there\n", expect.stringContaining("shared/server-")]);
   rmSync(join(folder, "src/gone.ts"));
   put("src/programs/server/main.ts", 'console.log("another");\n');
-  expect((await start()).out).toBe("another\n");
-  expect(existsSync(join(folder, ".build/src/gone.js"))).toBe(false);
-  expect(existsSync(join(folder, ".build/src/gone.js.map"))).toBe(false);
+  expect([(await start()).out, chunks()]).toEqual(["another\n", expect.not.stringContaining("shared/server-")]);
 });
 
 test("TI-19 sources that do not compile are not run, not the second time either", async () => {
@@ -260,12 +247,10 @@ test("TI-19 leftovers of a failed build are not used when the former source is m
   const source = "src/programs/server/main.ts";
   renameSync(join(folder, source), join(folder, "kept"));
   put(source, 'console.log("tried");\n');
-  put("src/wrong.ts", "const = ;\n");
-  expect((await start(".ci/ready.mjs scripts")).code).toBe(1);
+  // The agent has no sources here.
+  expect((await start(".ci/ready.mjs vigolicense vigo")).code).toBe(1);
   renameSync(join(folder, "kept"), join(folder, source));
-  rmSync(join(folder, "src/wrong.ts"));
-  await start(".ci/ready.mjs scripts");
-  expect((await start(".build/src/programs/server/main.js")).out).toMatch(/^program/u);
+  expect((await start()).out).toMatch(/^program/u);
 });
 
 test("leftovers of editors, and links to nothing, are no sources", async () => {
@@ -275,15 +260,10 @@ test("leftovers of editors, and links to nothing, are no sources", async () => {
   expect(await start()).toMatchObject({ code: 0, err: "" });
 });
 
-test("sources whose types do not fit are run, and fail every check of the types", async () => {
+test("sources whose types do not fit are run", async () => {
   await startedBefore();
   put("src/programs/server/main.ts", 'const n: number = "x";\nconsole.log(n);\n');
   expect(await start()).toMatchObject({ code: 0, out: "x\n" });
-  for (let time = 0; time < 2; time += 1) {
-    const ended = await start(".ci/ready.mjs --types");
-    expect(ended).toMatchObject({ code: 1, out: "" });
-    expect(ended.err).toContain("TS2322");
-  }
 });
 
 test("TI-19 only what is started is built, and only after a change of what it imports", async () => {

@@ -1,5 +1,5 @@
 /** Plants bugs in the simulator, in a copy of the built programs. */
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
 
@@ -9,15 +9,9 @@ export function plantViolation(folder: string): void {
   plantInBuild(folder, /(waiting\d*) > rowsWaitingMax/u, "$1 >= 0");
 }
 
-/** The code is in the build twice: in the script of vigosim, and in a module of its threads. */
 export function plantInBuild(folder: string, code: RegExp, bug: string): void {
-  const run = join(folder, ".build", "run");
-  const found = readdirSync(run, { recursive: true, encoding: "utf8" }).filter((name) => {
-    if (!/^(?:shared\/simulator-.*|sim\/cli\/.*\.js|sim\/program\.cjs)$/u.test(name)) return false;
-    const text = readFileSync(join(run, name), "utf8");
-    const broken = text.replace(code, bug);
-    if (broken !== text) writeFileSync(join(run, name), broken);
-    return broken !== text;
-  });
-  expect(found).toHaveLength(2);
+  const script = join(folder, ".build/run/sim/program.cjs");
+  const text = readFileSync(script, "utf8");
+  expect(code.test(text)).toBe(true);
+  writeFileSync(script, text.replace(code, bug));
 }

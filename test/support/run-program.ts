@@ -58,8 +58,7 @@ export async function vigocli(server: TrialServer, args: readonly string[], inpu
 }
 
 /**
- * The same without a process of its own: all of vigocli but its main file, in a tenth of the time. Not for commands
- * that open a database: its thread runs compiled code alone.
+ * The same without a process of its own: all of vigocli but its main file, in a tenth of the time.
  */
 export async function cli(server: TrialServer, args: readonly string[], input = ""): Promise<Ended> {
   const ended = await cliHere(["--config", server.configFile, ...args], input);

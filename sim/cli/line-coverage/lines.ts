@@ -1,11 +1,10 @@
 /**
- * Turns V8's block coverage into lines. It counts the compiled lines inside functions, without comments and lone
+ * Turns V8's block coverage into lines. It counts the lines inside functions, without comments and lone
  * brackets. Types and declarations at the top of a file do not count, because loading a file would reach them.
  */
 import type { Profiler } from "node:inspector";
 
 export interface CountedLine {
-  /** Its number in the compiled file. */
   readonly number: number;
   readonly text: string;
   readonly isReached: boolean;

@@ -1,6 +1,7 @@
 /**
  * `npm run coverage`: the share of the core's lines that the seeds of a campaign reach, the files with the most lines
- * that they miss, and the functions of the rooms that run in the fewest seeds. It runs the compiler's output, because the bundled vigosim has no separate files.
+ * that they miss, and the functions of the rooms that run in the fewest seeds. It runs the sources, because the bundled
+ * vigosim has no separate files.
  */
 import { availableParallelism } from "node:os";
 import { Command } from "commander";
@@ -18,7 +19,7 @@ const options = new Command("npm run coverage --")
   .description("Count the lines of src/core that random scenarios reach.")
   .option("--seeds <a..b>", "the seeds; topics take turns", interval, [1, 2_000])
   .option("--jobs <n>", "play so many at once", workers, availableParallelism())
-  .option("--lines", "print every line that was missed, as compiled", false)
+  .option("--lines", "print every line that was missed", false)
   .option("--functions", "print the share of the seeds for every function of the rooms", false)
   .parse()
   .opts<{ seeds: Interval; jobs: number; lines: boolean; functions: boolean }>();
@@ -30,8 +31,8 @@ const files = new Map<string, readonly CountedLine[]>();
 const functions = new Map<string, number>();
 const failedSeeds: number[] = [];
 // All orders are dealt out at once, so each thread gets exactly one.
-const program = new URL("./thread.js", import.meta.url);
-for await (const share of inThreads<number[], ThreadCoverage>(program, null, shares.values(), options.jobs)) {
+const program = new URL("./thread.ts", import.meta.url);
+for await (const share of inThreads<number[], ThreadCoverage>({ program }, shares.values(), options.jobs)) {
   failedSeeds.push(...share.failedSeeds);
   for (const [path, lines] of share.files) files.set(path, joined(files.get(path) ?? [], lines));
   for (const [name, count] of share.functions) functions.set(name, (functions.get(name) ?? 0) + count);
@@ -47,7 +48,7 @@ printShare("all of src/core", all);
 print("\nlines missed:");
 const gaps = all.filter(({ missed }) => missed.length > 0).sort((a, b) => b.missed.length - a.missed.length);
 for (const { path, lines, missed } of options.lines ? gaps : gaps.slice(0, filesNamed)) {
-  print(`${String(missed.length).padStart(5)} of ${String(lines.length).padEnd(4)} ${path.replace(/js$/u, "ts")}`);
+  print(`${String(missed.length).padStart(5)} of ${String(lines.length).padEnd(4)} ${path}`);
   if (options.lines) for (const { number, text } of missed) print(`${String(number).padStart(12)}  ${text}`);
 }
 const byShare = [...functions].sort(([, a], [, b]) => a - b);

@@ -1,6 +1,7 @@
 /** A thread of `npm run coverage`: plays its seeds as a campaign does, and answers with what they have reached. */
 import { readdirSync, readFileSync } from "node:fs";
 import { Session } from "node:inspector/promises";
+import { stripTypeScriptTypes } from "node:module";
 import { serveOrders } from "../threads.ts";
 import { countedLines, joined, writtenFunctions, type CountedLine } from "./lines.ts";
 
@@ -21,12 +22,12 @@ serveOrders(async (seeds: readonly number[]): Promise<ThreadCoverage> => {
   await session.post("Profiler.startPreciseCoverage", { callCount: true, detailed: true });
   // The code is loaded only after counting has begun. Every file is, so that one that no run imports counts as missed.
   const all = readdirSync(core, { recursive: true, encoding: "utf8" });
-  const paths = all.filter((path) => path.endsWith(".js") && !path.includes("/gen/"));
+  const paths = all.filter((path) => path.endsWith(".ts") && !path.includes("/gen/"));
   await Promise.all(paths.map((path) => import(new URL(path, core).href)));
   const { playOrder } = await import("../play-order.ts");
   const { topicOf } = await import("../../campaign/shard.ts");
   const { topics } = await import("../../fuzz/topics.ts");
-  const texts = new Map(paths.map((path) => [path, readFileSync(new URL(path, core), "utf8")]));
+  const texts = new Map(paths.map((path) => [path, stripTypeScriptTypes(readFileSync(new URL(path, core), "utf8"))]));
   const files = new Map<string, readonly CountedLine[]>();
   const functions = new Map<string, number>();
   /** Adds what has run since the last call. The first sees every method and top-level function, as not run yet. */
@@ -39,7 +40,7 @@ serveOrders(async (seeds: readonly number[]): Promise<ThreadCoverage> => {
       const named = writtenFunctions(path.startsWith("rooms/") ? script.functions : []).filter(
         ({ functionName, ranges }) => functionName !== "" && (isFirst || (ranges[0]?.count ?? 0) > 0),
       );
-      for (const name of new Set(named.map(({ functionName }) => `${path.replace(/js$/u, "ts")} ${functionName}`)))
+      for (const name of new Set(named.map(({ functionName }) => `${path} ${functionName}`)))
         if (isFirst || functions.has(name)) functions.set(name, (functions.get(name) ?? -1) + 1);
     }
   };

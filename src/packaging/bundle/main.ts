@@ -8,7 +8,6 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { declarations } from "./declarations.ts";
 import { packagesIn, writeLibraries } from "./libraries.ts";
-import { modules } from "./modules.ts";
 import { pages } from "./pages.ts";
 import { buildDir, replaceFile, runDir, type Part } from "./part.ts";
 import { programParts } from "./programs.ts";
@@ -31,7 +30,7 @@ interface Made {
   readonly outputs: readonly string[];
 }
 
-const parts: Readonly<Record<string, Part>> = { ...programParts, declarations, modules, pages };
+const parts: Readonly<Record<string, Part>> = { ...programParts, declarations, pages };
 const recordFile = join(buildDir, "parts.json");
 
 // The lock on .build is the parent's. Once the parent is gone, another build may begin, and this one must not write.
@@ -52,7 +51,7 @@ function loadRecord(): Record<string, Made> {
     const record = JSON.parse(readFileSync(recordFile, "utf8")) as { tools: string; made: Record<string, Made> };
     if (record.tools === tools) return record.made;
   }
-  for (const name of ["run", ...sourceFolders]) rmSync(join(buildDir, name), { recursive: true, force: true });
+  rmSync(runDir, { recursive: true, force: true });
   return {};
 }
 
@@ -92,7 +91,7 @@ function forgetChanged(name: string): void {
 
 async function buildPart(name: string, part: Part): Promise<void> {
   const last = made[name];
-  const { inputs, outputs } = await part.build(paths, (path) => last?.sources[path] !== sources[path]);
+  const { inputs, outputs } = await part.build(paths);
   // A file whose source is gone would still be found by an import, and be packed.
   const kept = new Set(outputs);
   for (const path of last?.outputs ?? []) if (!kept.has(path)) rmSync(path, { force: true });

@@ -5,8 +5,7 @@ import { renameSync, writeFileSync } from "node:fs";
 export interface Part {
   /** Sources on which the part depends although nothing imports them. A new file that matches is a change too. */
   readonly reads?: RegExp;
-  /** `isChanged` tells whether a source differs from the one that this part was last made of. */
-  build(sources: readonly string[], isChanged: (source: string) => boolean): Promise<Built>;
+  build(sources: readonly string[]): Promise<Built>;
 }
 
 export interface Built {

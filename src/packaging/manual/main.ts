@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { put } from "../build.ts";
 import { manualHtml, manualPath } from "./manual.ts";
 
-const checkout = fileURLToPath(new URL("../../../..", import.meta.url));
+const checkout = fileURLToPath(new URL("../../..", import.meta.url));
 const file = join(checkout, manualPath);
 put(file, manualHtml(checkout));
 // The standard output of `npm pack` has to be the name of the package alone.

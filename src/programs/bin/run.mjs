@@ -14,7 +14,7 @@ const parentPollMs = 200;
 /** `main` is a file below .build/run, and `targets` are what .ci/ready.mjs builds for it. */
 export async function run(main, targets) {
   const ready = new URL(".ci/ready.mjs", top);
-  if (existsSync(ready)) await (await import(ready.href)).ready(targets);
+  if (existsSync(ready)) (await import(ready.href)).ready(targets);
   if (process.env.npm_lifecycle_event === "npx") endWithParent();
   module.enableCompileCache(fileURLToPath(new URL(".build/compiled", top)));
   await import(new URL(`.build/run/${main}`, top).href);

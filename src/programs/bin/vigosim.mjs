@@ -2,7 +2,7 @@
 /** The simulator. */
 import { run } from "./run.mjs";
 
-// These commands start the other programs.
-const needsAll = ["real", "bench", "import"].includes(process.argv[2]);
+// These commands start other programs.
+const needsAll = ["real", "bench", "import", "compare"].includes(process.argv[2]);
 
 await run("sim/main.js", needsAll ? undefined : [process.argv[2] === "playground" ? "playground" : "vigosim"]);

@@ -19,8 +19,7 @@ async function resultsOf(
   const program = new URL(`data:text/javascript,${encodeURIComponent(source)}`);
   const resultOf = (order: string, why: string): string => `${order}: ${why}`;
   const results: string[] = [];
-  for await (const one of inThreads(program, null, orders.values(), 1, { afterMs, giveUp, resultOf }))
-    results.push(one);
+  for await (const one of inThreads({ program }, orders.values(), 1, { afterMs, giveUp, resultOf })) results.push(one);
   return results;
 }
 

@@ -20,13 +20,7 @@ test.skipIf(process.geteuid?.() !== 0)("an authority counts once it is in the bu
     "$@"
     cp cert etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem
     "$@"`;
-  const node = [
-    process.execPath,
-    "--input-type=module",
-    "-e",
-    handshake,
-    resolve(".build/src/adapters/os/proxy-tunnel.js"),
-  ];
+  const node = [process.execPath, "--input-type=module", "-e", handshake, resolve("src/adapters/os/proxy-tunnel.ts")];
   const options = { cwd: tempFolder(), env: { PATH: "/usr/bin:/bin" }, encoding: "utf8", stdio: "pipe" } as const;
   expect(execFileSync("unshare", ["--mount", "--net", "sh", "-ec", script, "sh", ...node], options)).toBe(
     "refused trusted ",

@@ -1,9 +1,8 @@
-/** A thread that plays the runs of a sweep, each as `vigosim run --set` would. */
+/** Plays one run of a sweep, as `vigosim run --set` would. */
 import type { RunMode } from "../report/verdict-text.ts";
 import { overridden } from "../scenario/overrides.ts";
 import { measured, unmeasured, type Measured } from "../sweep/shard.ts";
 import { playOrder } from "./play-order.ts";
-import { serveOrders } from "./threads.ts";
 
 export interface SweepOrder {
   readonly file: string;
@@ -14,7 +13,7 @@ export interface SweepOrder {
   readonly mode: RunMode;
 }
 
-serveOrders(({ file, content, set, seed, mode }: SweepOrder): Measured => {
+export function playSweepOrder({ file, content, set, seed, mode }: SweepOrder): Measured {
   const loaded = overridden(content, file, set);
   if ("code" in loaded) return unmeasured(`a folder of stacks that has changed during the sweep: ${loaded.message}`);
   try {
@@ -24,4 +23,4 @@ serveOrders(({ file, content, set, seed, mode }: SweepOrder): Measured => {
     // An exception is a finding like any other: a shard that ended here could never be resumed.
     return unmeasured(`exception: ${String(caught instanceof Error ? (caught.cause ?? caught) : caught)}`);
   }
-});
+}
