@@ -32,7 +32,7 @@ jobs:
       - uses: actions/setup-node@v7
         with: { node-version: 26, cache: npm }
       - run: npm ci
-      - run: npx vigosim fuzz --about pile-ups --minutes 20 --out failures
+      - run: npx --no -- vigosim fuzz --about pile-ups --minutes 20 --out failures
       - uses: actions/upload-artifact@v7
         if: failure()
         with: { name: pile-ups, path: failures }

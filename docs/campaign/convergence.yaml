@@ -13,7 +13,7 @@ jobs:
       - uses: actions/setup-node@v7
         with: { node-version: 26 }
       - run: npm ci
-      - run: npx vigosim fuzz --about convergence --minutes 2 --out failures
+      - run: npx --no -- vigosim fuzz --about convergence --minutes 2 --out failures
       - uses: actions/upload-artifact@v7
         if: failure()
         with: { name: failures, path: failures }

@@ -20,7 +20,7 @@ jobs:
       - uses: actions/setup-node@v7
         with: { node-version: 26 }
       - run: npm ci
-      - run: npx vigosim campaign --seeds "$SEEDS" --shard "$SHARD/4" --minutes 105
+      - run: npx --no -- vigosim campaign --seeds "$SEEDS" --shard "$SHARD/4" --minutes 105
       - uses: actions/upload-artifact@v7
         if: always()
         with: { name: "shard-${{ matrix.shard }}", path: campaign }
@@ -36,4 +36,4 @@ jobs:
       - run: npm ci
       - uses: actions/download-artifact@v8
         with: { path: shards }
-      - run: npx vigosim merge shards --coverage --assertions
+      - run: npx --no -- vigosim merge shards --coverage --assertions

@@ -95,7 +95,7 @@ test("one bug in two shards is one cause, with a file that fails", () => {
 /** Runs a shipped line once for each value of a variable, and merges. */
 function seedsPlayedBy(line: string, variable: string, values: readonly number[]): [number | null, number] {
   const cwd = tempFolder();
-  const here = line.replace(/(?:npx )?vigosim/u, `"${process.execPath}" "${programIn(root)}"`);
+  const here = line.replace(/(?:npx --no -- )?vigosim/u, `"${process.execPath}" "${programIn(root)}"`);
   for (const value of values)
     spawnSync("/bin/sh", ["-c", here], { cwd, env: { PLAY: "campaign", SEEDS: "7..8", [variable]: `${value}` } });
   const { status, stdout } = vigosim(cwd, "merge . -o json");
