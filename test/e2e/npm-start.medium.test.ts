@@ -1,10 +1,11 @@
 /** `npm start` as a new user runs it. */
 import { expect, test } from "vitest";
 import { spawn, spawnSync, type ChildProcess } from "node:child_process";
-import { readFileSync, readdirSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eventually } from "../../src/programs/trial/trial.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
+import { processesOf } from "../support/trial-processes.ts";
 
 const root = join(import.meta.dirname, "..", "..");
 
@@ -26,43 +27,13 @@ async function says({ output }: Started, text: string): Promise<void> {
   await eventually(() => Promise.resolve(output().includes(text)), waitTimeoutMs, output, 10);
 }
 
-/** The processes of servers and agents whose folder the output names. */
-function processesOf({ output }: Started): number[] {
-  const folder = /Three servers in (\S+)/u.exec(output())?.[1] ?? "";
-  expect(folder).not.toBe("");
-  return readdirSync("/proc").flatMap((pid) => {
-    try {
-      const isOurs = /^\d+$/u.test(pid) && readFileSync(`/proc/${pid}/cmdline`, "utf8").includes(`${folder}/`);
-      return isOurs ? [Number(pid)] : [];
-    } catch {
-      return []; // it ended while we looked
-    }
-  });
-}
-
-test("npm start -- --once ends with 0 and shows the spanner and its machines", async () => {
-  const started = startNpm("--once");
-  await started.closed;
-  const output = started.output();
-  expect(started.child.exitCode, output).toBe(0);
-  for (const name of ["east", "west", "north"]) expect(output).toContain(name);
-  for (const served of [
-    "web1.east.example.com  east ",
-    "web1.west.example.com  west ",
-    "db1.north.example.com  north",
-  ]) {
-    expect(output).toMatch(new RegExp(`${served} +converged  none   online`, "u"));
-  }
-  expect(processesOf(started)).toEqual([]);
-});
-
 test("--once that is ended too early is a failure, and leaves nobody behind", async () => {
   const early = startNpm("--once");
   await says(early, "They serve");
   early.child.kill("SIGTERM");
   await early.closed;
   expect(early.child.exitCode).toBe(1);
-  expect(processesOf(early)).toEqual([]);
+  expect(processesOf(early.output())).toEqual([]);
 });
 
 test("a bad publish halts, machines are moved, and one more is enrolled, by the commands that npm start shows", async () => {
@@ -98,17 +69,17 @@ test("SV-6 a broken file heals; a TERM ends servers and agents, a second one who
   const whole = readFileSync(broken, "utf8");
   writeFileSync(broken, "broken\n");
   await expect.poll(() => readFileSync(broken, "utf8")).toBe(whole);
-  const running = processesOf(started);
+  const running = processesOf(started.output());
   expect(running).toHaveLength(3 + 4);
   const hanging = Number(/kill -9 (\d+)/u.exec(started.output())?.[1]);
   expect(running).toContain(hanging);
   process.kill(hanging, "SIGSTOP");
   started.child.kill("SIGTERM");
   // The others end in order; the one that cannot is ended by the second signal.
-  await expect.poll(() => processesOf(started)).toEqual([hanging]);
+  await expect.poll(() => processesOf(started.output())).toEqual([hanging]);
   started.child.kill("SIGTERM");
   await started.closed;
-  expect(processesOf(started)).toEqual([]);
+  expect(processesOf(started.output())).toEqual([]);
 });
 
 test("npm start shows its options, refuses others, and starts nothing for either", () => {

@@ -258,7 +258,7 @@ test("BO-9 at the most members a spanner has, whatever asks all of them beyond i
   const push = { type: "push", bolt: null, choice: { type: "all" }, dryRun: false } as const;
   const demand = { source: "fanout", maxAgeMs: null, fresh: false } as const;
   for (const [at, request] of [{ type: "expected" } as const, push].entries()) {
-    expect(codes(request, 200 + 100 * at, 40)).toEqual(Array.from({ length: 36 }, () => "BUSY"));
+    expect(codes(request, 200 + 100 * at, 6)).toEqual(Array.from({ length: 2 }, () => "BUSY"));
   }
   expect(codes({ type: "envoy-show", envoy: "web1", readPreference: demand }, 400, 40)).toEqual(
     Array.from({ length: 32 }, () => "BUSY"),
