@@ -17,7 +17,7 @@ test("a missing key is named with its crate and is not called applied, and a dry
   const write = (names: object): void => {
     const directory = "/{{ names[envoy.hostname] }}";
     const resources = [{ directory }, { directory: `${directory}-off`, when: "wanted" }];
-    const crate = JSON.stringify({ edition: 2, variables: { names, wanted: false }, resources });
+    const crate = JSON.stringify({ variables: { names, wanted: false }, resources });
     cpSync(policyFolder([], { "configcrates/app.vgo": crate }), join(east.dataDir, "stacks"), { recursive: true });
   };
   write({ db1: "a" });

@@ -1,9 +1,9 @@
 /**
  * The policies that releases shipped and showed in their manuals give the same bytes today as in the last release, which
- * was held to the one before it in the same way. They differ only by the mark of strict crates, which that release passes on.
+ * was held to the one before it in the same way. A crate that names no edition gets `edition: 1` first, as the changelog says.
  */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, globSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -11,9 +11,11 @@ import { readStacksFolder } from "../../src/adapters/compiler/folder.ts";
 import { sha256Hex } from "../../src/core/kernel/digest.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import { decodeCatalog, decodePolicy, encodePolicy, policyLevel } from "../../src/core/policy/codec.ts";
+import { onlyNamesEditions } from "../../src/core/policy/edition-change.ts";
 import { LivePolicy } from "../../src/core/policy/live.ts";
+import type { Policy } from "../../src/core/policy/policy.ts";
 import { tempFolder } from "../support/temp-folder.ts";
-import { checkoutOf, git, lastRelease } from "./releases.ts";
+import { checkoutOf, fileOf, firstRelease, git, lastRelease, releases, unpack } from "./releases.ts";
 import { readOrThrow } from "../../src/core/kernel/bytes.ts";
 import { policyFault } from "../../src/core/policy/validity.ts";
 import { apply } from "../../src/programs/agent/apply.ts";
@@ -60,8 +62,22 @@ function readBy(build: typeof today, folder: string): object {
   const read = build.readStacksFolder(folder);
   if (!read.ok) return read;
   expect(servedBy(released, read.bytes), folder).toEqual(servedBy(today, read.bytes));
-  const crates = read.policy.crates.map(({ isStrict: _, ...crate }) => crate);
-  return servedBy(build, build.encodePolicy({ ...read.policy, crates }));
+  return servedBy(build, read.bytes);
+}
+
+/** Takes the upgrade step. The folder then is the version that the last release made of it before the step. */
+function expectKeptByEdition(folder: string): void {
+  const before = released.readStacksFolder(folder);
+  const files = globSync(join(folder, "configcrates/*.vgo"));
+  const unnamed = files.filter((file) => !/^edition:/mu.test(readFileSync(file, "utf8")));
+  for (const file of unnamed) writeFileSync(file, `edition: 1\n${readFileSync(file, "utf8")}`);
+  const then = readBy(released, folder);
+  expect(then, folder).toHaveProperty("digest");
+  expect(readBy(today, folder), folder).toEqual(then);
+  const [stored, own] = [before, readStacksFolder(folder)].map((read) =>
+    read.ok ? readOrThrow(decodePolicy(read.bytes)) : expect.fail(JSON.stringify(read.problems)),
+  ) as [Policy, Policy];
+  expect(onlyNamesEditions(own, stored), folder).toBe(unnamed.length > 0);
 }
 
 function servedBy(build: typeof today, bytes: Uint8Array): object {
@@ -100,11 +116,16 @@ test.each(commits)("SK-2 the policies of %s keep their bytes, levels and catalog
   writeFileSync(join(examples, "rollout.vgo"), "waves: [{canaries: 1}, rest]\ntolerate: 0\n");
   const stacks = join(checkout, "scenarios/stacks");
   const others = readdirSync(stacks).filter((name) => !name.endsWith(".yaml"));
-  for (const folder of [examples, ...others.map((name) => join(stacks, name))]) {
-    const then = readBy(released, folder);
-    expect(then, folder).toHaveProperty("digest");
-    expect(readBy(today, folder), folder).toEqual(then);
-  }
+  for (const folder of [examples, ...others.map((name) => join(stacks, name))]) expectKeptByEdition(folder);
+});
+
+test.each(releases)("SK-2 so do the folders that %s stored", (commit) => {
+  const store = tempFolder();
+  unpack(commit, "store.tar.gz", store);
+  if (commit === firstRelease) cpSync(fileOf(commit, "stacks"), join(store, "own/stacks"), { recursive: true });
+  const folders = globSync(join(store, "**/stacks/configcrates/base.vgo")).map((file) => join(file, "../.."));
+  expect(folders).not.toEqual([]);
+  for (const folder of folders) expectKeptByEdition(folder);
 });
 
 test.each(commits)("SK-2 so does each resource in the reference of %s", (commit) => {
@@ -120,9 +141,7 @@ test.each(commits)("SK-2 so does each resource in the reference of %s", (commit)
       .replaceAll(/^ *(?:edition|resources|notify|depends_on):.*\n/gmu, "")
       .replaceAll("source:", "content:");
     writeFileSync(join(folder, "configcrates/a.vgo"), `resources:\n${alone}`);
-    const then = readBy(released, folder);
-    expect(then, block).toHaveProperty("digest");
-    expect(readBy(today, folder), block).toEqual(then);
+    expectKeptByEdition(folder);
   }
 });
 

@@ -4,6 +4,7 @@ import { readOrThrow } from "../../src/core/kernel/bytes.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import { decodeCatalog, decodePolicy } from "../../src/core/policy/codec.ts";
 import { LivePolicy } from "../../src/core/policy/live.ts";
+import type { Policy } from "../../src/core/policy/policy.ts";
 import type { Resource } from "../../src/core/policy/resource.ts";
 import { policyFault } from "../../src/core/policy/validity.ts";
 import { readStacks, type StacksReadResult } from "../../src/adapters/compiler/stacks.ts";
@@ -40,6 +41,15 @@ export function served(texts: Texts): LivePolicy {
   const fault = policyFault(policy);
   if (fault !== null) throw new Error(fault);
   return new LivePolicy(policy, 1, "");
+}
+
+/** What a release up to 0.7.0 stored for these files, whose crates name no edition. */
+export function storedUnnamed(texts: Texts): Policy {
+  const named = Object.entries(texts).map(
+    ([path, text]) => [path, path.startsWith("configcrates/") ? `edition: 1\n${text}` : text] as const,
+  );
+  const { policy } = served(Object.fromEntries(named));
+  return { ...policy, sources: policy.sources.map((one) => ({ ...one, text: texts[one.path] ?? one.text })) };
 }
 
 export function sentTo(live: LivePolicy, hostname: string): readonly Resource[] {

@@ -30,7 +30,6 @@ import type { Problem } from "../yaml/problem.ts";
 import { lintTest, lintWhole, type LintWarning } from "./condition-lint.ts";
 import { loadCrate, type LoadedCrate } from "./check.ts";
 import { meantVariable, unknownFact } from "./habits.ts";
-import { differenceInTest } from "./editions.ts";
 import { namesOfCondition } from "./entries.ts";
 import type { UnexpandedCrate } from "./expand.ts";
 import { laterFactVariables } from "../../core/policy/facts.ts";
@@ -76,7 +75,7 @@ export function resolveConditions(stacks: ReadStacks, sources: readonly SourceFi
     // A crate that no line has needs no values yet.
     const awaited = linesOf.has(name) ? [] : unknownIn(loaded.crate, known);
     for (const one of awaited) known.add(one);
-    const { edition, namesEdition, mistakes } = required(stacks.unexpanded.get(name), "a crate was never read");
+    const { edition, mistakes } = required(stacks.unexpanded.get(name), "a crate was never read");
     const resources = loaded.crate.resources.map((resource, at) =>
       found.size < lintWarningsMax
         ? withConditionValues(resource, edition, known, stacks.secrets.names, (lintWarnings) => tell(at, lintWarnings))
@@ -84,7 +83,7 @@ export function resolveConditions(stacks: ReadStacks, sources: readonly SourceFi
     );
     const crate = { ...loaded.crate, resources };
     const isRefused = (): boolean => [...found.values()].some(({ isDecidable }) => isDecidable === undefined);
-    if (!isRefused() && awaited.length === 0) checkValues(crate, lines, namesEdition, tell);
+    if (!isRefused() && awaited.length === 0) checkValues(crate, lines, tell);
     const whole = resources.map((resource, at) =>
       isRefused()
         ? resource
@@ -214,7 +213,6 @@ function unknownName(name: string, at: number, known: ReadonlySet<string>): Lint
 function checkValues(
   crate: Crate,
   lines: readonly PolicyLine[],
-  namesEdition: boolean,
   tell: (at: number, lintWarnings: readonly LintWarning[]) => void,
 ): void {
   const tested = testedBy(crate);
@@ -234,7 +232,7 @@ function checkValues(
       if (seen.size === seen.add(filled.join("\n")).size) continue;
       const lookup = lookupIn({ whenValues: filled });
       truthOf(condition, (test) => {
-        tell(at, [...(namesEdition ? [] : differenceInTest(test, filled)), ...lintTest(test, lookup)]);
+        tell(at, lintTest(test, lookup));
         return truthOfTest(test, lookup);
       });
     }

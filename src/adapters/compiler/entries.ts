@@ -38,7 +38,6 @@ export interface WrittenCrate extends YamlFile<CrateFile> {
   /** Its resources, and then its assertions. */
   readonly entries: readonly Written[];
   readonly edition: Edition;
-  readonly namesEdition: boolean;
 }
 
 /** Parses and checks a crate's file. In `value.resources` of the result, an open entry or an assertion is undefined. */
@@ -60,8 +59,7 @@ export function readCrate(
     assertionEntry(message, { when: that, ...(each === undefined ? {} : { each }) }),
   );
   const value = { ...read.value, resources: [...read.value.resources, ...assertions.map(() => undefined)] };
-  const namesEdition = isMap(plain) && "edition" in plain;
-  return { ...read, value, edition, namesEdition, problemAt, entries: [...entries.filter(isMap), ...assertions] };
+  return { ...read, value, edition, problemAt, entries: [...entries.filter(isMap), ...assertions] };
 }
 
 interface Entries {
@@ -78,7 +76,7 @@ function entriesIn(file: unknown): Entries {
 }
 
 const entriesInMap = memoized((file: Written): Entries => {
-  const edition = file["edition"] === 2 ? 2 : 1;
+  const edition = file["edition"] === 1 ? 1 : 2;
   const resources: readonly unknown[] = Array.isArray(file["resources"]) ? file["resources"] : [];
   const asWritten = edition === 2 ? resources.map(withComputedList) : resources;
   const entries = asWritten.map((entry) => (isMap(entry) ? withListAsEach(entry) : entry));

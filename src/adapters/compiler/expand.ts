@@ -39,15 +39,12 @@ import type { Edition } from "../../core/policy/edition.ts";
 import { namesInTemplate, namesOfTemplate, usesIn, type Uses } from "./uses.ts";
 import type { StacksSecrets } from "./secrets.ts";
 import { variablesOf } from "./schema.ts";
-import { nameEdition } from "./editions.ts";
 
 type ProblemAt = LoadedCrate["problemAt"];
 
 /** A crate as its file has it. `resources` has one for each of the `entries`, and undefined for an open one. */
 export interface UnexpandedCrate {
   readonly edition: Edition;
-  /** A crate that does not is read as edition 1, and refused wherever edition 2 would read it otherwise. */
-  readonly namesEdition: boolean;
   /**
    * Takes what can be published, but would give a machine something that was not meant. That is the policy's list of
    * refusals, or of warnings if the crate says `edition: 1`, so that an old version publishes after that one line.
@@ -245,11 +242,6 @@ class CrateExpansion {
       secrets: shared.secrets.names,
       reachOf: memoizedByText(1_000, (name) => this.#reach([name])),
       usual: new Map(),
-      editionsDiffer: (how, value) => {
-        const path = ["resources", required(this.#current, "a value is made for no entry").at];
-        if (written.namesEdition || this.#reported.size === this.#reported.add(`${path.join()} ${value}`).size) return;
-        written.mistakes.push(problemAt(path, { message: `${how} ${nameEdition}`, value }));
-      },
       stop: (message) => this.#stop(required(this.#current, "a value is made for no entry"), message),
       spend: (count, what) =>
         this.#spend(required(this.#current, "a value is made for no entry"), what ?? "characters", count),

@@ -9,7 +9,7 @@ import type { Crate, PolicyLine } from "../../core/policy/policy.ts";
 import type { Resource } from "../../core/policy/resource.ts";
 import { namesOfCondition } from "./entries.ts";
 import { filledSizeIn } from "../../core/policy/weight.ts";
-import { usesEdition } from "../../core/policy/edition.ts";
+import { editionOfResource } from "../../core/policy/edition.ts";
 import { resourceLimits } from "../../core/policy/resource-limits.ts";
 
 export function withFactsMarked(crates: readonly Crate[], lines: readonly PolicyLine[]): readonly Crate[] {
@@ -35,7 +35,10 @@ export function withValuesMarked(crates: readonly Crate[], lines: readonly Polic
   const sizeOf = filledSizeIn([...crates, ...lines]);
   const isLater = (one: Resource): boolean => {
     const given = [one.whenValues, ...(one.kind === "file" ? [one.values, one.notations] : [])];
-    return usesEdition(one) || given.some((texts) => texts?.some((text) => sizeOf(text) > resourceLimits.textBytes));
+    return (
+      editionOfResource(one) === 2 ||
+      given.some((texts) => texts?.some((text) => sizeOf(text) > resourceLimits.textBytes))
+    );
   };
   return crates.map((crate) => ({
     ...crate,

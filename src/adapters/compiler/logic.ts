@@ -28,11 +28,6 @@ export function hasLogic(text: string): boolean {
   return anyLogic.test(text.replace(reference, (whole) => (isMoreThanVariable(whole) ? whole : " ")));
 }
 
-/** Whether the text has Liquid that edition 1 leaves as it is. `variables` matches what edition 1 fills in there. */
-export function hasIdleLogic(text: string, variables: RegExp): boolean {
-  return text.includes("{") && anyLogic.test(text.replace(otherBraces, " ").replace(variables, " "));
-}
-
 /** The value of `omit`, which leaves a field or an item out. */
 export const omitted = "\ufdd7";
 

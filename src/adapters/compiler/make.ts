@@ -38,7 +38,6 @@ import {
 } from "./values.ts";
 import { TemplateValues } from "./machine-values.ts";
 import { hasLogic } from "./logic.ts";
-import { emptyProperty } from "./editions.ts";
 import { editionEntry } from "../../core/policy/edition.ts";
 import { casesMax, NoKey } from "./fact-cases.ts";
 import { required } from "../../core/kernel/assert.ts";
@@ -248,10 +247,7 @@ function testedValue(name: string, item: Value | undefined, scope: Scope): Varia
     const at = name.search(/\.(?:size|first|last)\b/u);
     if (value !== undefined || at < 0) return value && withoutPlaces(value);
     const owner = scope.find(name.slice(0, at), item);
-    if (scope.edition === 1) {
-      if (owner !== undefined && owner.type !== "map") scope.editionsDiffer(emptyProperty, name);
-      return undefined;
-    }
+    if (scope.edition === 1) return undefined;
     if (owner?.type === "text") refuseFacts(scope.filled(owner.text));
     const whole = owner?.type === "text" ? scope.filled(owner.text) : owner && withoutPlaces(owner);
     return whole === undefined ? undefined : valueAt(whole, name.slice(at + 1).split("."), true);

@@ -25,6 +25,7 @@ import { setImmediate } from "node:timers/promises";
 import { sha256Hex } from "../../core/kernel/digest.ts";
 import { quoted } from "../../core/kernel/text.ts";
 import { hasSecrets } from "../../core/policy/codec.ts";
+import { sourcesWithEditions } from "../../core/policy/edition-change.ts";
 import { fileLimits, filesOf } from "../../core/policy/file-source.ts";
 import { planPath } from "../../core/policy/plan.ts";
 import type { Policy } from "../../core/policy/policy.ts";
@@ -76,7 +77,7 @@ export async function fillStacks(
   readFile: FileReader,
   dryRun: boolean,
 ): Promise<FolderChanges> {
-  const texts = new Map(policy.sources.map(({ path, text }) => [path, Buffer.from(text)]));
+  const texts = new Map(sourcesWithEditions(policy).map(({ path, text }) => [path, Buffer.from(text)]));
   const wanted = [...[...texts].map(([path, bytes]) => ({ path, digest: sha256Hex(bytes) })), ...filesOf(policy)];
   try {
     // `requireFolders` checks the folders above a path, so the made-up name x makes it check .pulls itself.

@@ -80,10 +80,8 @@ function crateWith<Entry>(entry: z.ZodType<Entry>) {
         .int()
         .min(1)
         .max(2)
-        .default(1)
-        .describe(
-          "With 2, fields and values are Liquid, and tests have one meaning everywhere. Required where 1 differs.",
-        ),
+        .default(2)
+        .describe("The version of the language. 1 keeps the meaning of a crate that was written for 0.7.0 or earlier."),
       assert: z
         .array(assertion)
         .max(policyLimits.variables)

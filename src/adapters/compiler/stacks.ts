@@ -69,7 +69,7 @@ import { smallerPolicy } from "./sources.ts";
 import { dropUnread, linesOfEntries, withLayersNote, type Entry, type PlacedLine } from "./layers.ts";
 import type { GivenKeys } from "./item-keys.ts";
 import { withAssertionsDecided } from "./assertions.ts";
-import { idleLogic, reviewSources } from "./review/logic.ts";
+import { reviewSources } from "./review/logic.ts";
 import { straySecrets } from "./stray-secrets.ts";
 import { unreadNames } from "./review/names.ts";
 import { fillText } from "../../core/policy/fill.ts";
@@ -192,7 +192,7 @@ export function readStacks(
   if (problems.size > 0) return refusal();
   reviewSources(read, stacksFiles);
   const remarks = [...unreadNames(read, stacksFiles), ...read.shared.unread(read.crates, read.refusals)];
-  found.add([...read.refusals, ...idleLogic(read), ...printedTestProblems(read)]);
+  found.add([...read.refusals, ...printedTestProblems(read)]);
   if (!isForOneMachine) found.add(straySecrets(read, stacksFiles));
   // Many lines and crates may share one value.
   const warnings = new Map([...read.warnings, ...review.warnings, ...remarks].map((one) => [JSON.stringify(one), one]));
@@ -290,8 +290,7 @@ function readFiles(
         files.unexpanded.set(name, {
           entries: read.entries,
           edition: read.edition,
-          namesEdition: read.namesEdition,
-          mistakes: read.namesEdition && read.edition === 1 ? files.warnings : files.refusals,
+          mistakes: read.edition === 1 ? files.warnings : files.refusals,
           problemAt: read.problemAt,
           resources,
         });

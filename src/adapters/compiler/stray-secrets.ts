@@ -148,8 +148,8 @@ function problemOf(sent: Sent, { secret, isByName }: Stray, line: string): Probl
     '`variables: {key: ""}`.';
   const unprinted =
     `This template does not print ${what} for the line ${line}, but those machines are sent each variable that it ` +
-    'names. Choose in a variable, such as `key: "{{ keys[stage] }}"` or `key: "{% if tls %}{{ tls_key }}{% endif %}"` ' +
-    "with `edition: 2`, and name only that one in the template.";
+    'names. Choose in a variable, such as `key: "{{ keys[stage] }}"` or `key: "{% if tls %}{{ tls_key }}{% endif %}"`, ' +
+    "and name only that one in the template.";
   const message = isOverworked(sent) ? tooLong : isByName ? byName : unprinted;
   return sent.loaded.problemAt(["resources", sent.at], { message });
 }

@@ -35,7 +35,6 @@ import { Trials, type Audience, type Verdict } from "./trials.ts";
 import { isOfMachine, sharedAdvice, type Packed } from "./values.ts";
 import { linesWanting } from "./conditions.ts";
 import { editionName } from "../../core/policy/edition.ts";
-import { differencesInTags, nameEdition } from "./editions.ts";
 import { printedTests } from "./review/printed-tests.ts";
 import { splitLines } from "../../core/kernel/text.ts";
 
@@ -152,7 +151,7 @@ class StacksTemplates {
     { text, prelude, problemAt }: Written,
     crate: Crate,
     instances: readonly Instance[],
-    { edition, namesEdition, mistakes }: UnexpandedCrate,
+    { edition, mistakes }: UnexpandedCrate,
   ): (one: Instance) => FileResource {
     const lines = [...new Set([...new Set(instances.map((one) => one.lines))].flat())];
     const bound = new Set(instances.flatMap((one) => [...one.bound.keys()]));
@@ -181,10 +180,8 @@ class StacksTemplates {
         ...[crate, ...lines].flatMap(({ variables }) => variables.filter(([name]) => names.includes(name))),
         ...instances.flatMap((one) => [...one.bound].map(([name, { value }]) => [name, value] as const)),
       ];
-      const differences = namesEdition ? [] : differencesInTags(text, uses);
       const own = text.replace(prelude, (all) => all.replace(/./gu, " "));
-      for (const { message, ...place } of [...differences, ...printedTests(own, given)])
-        mistakes.push(problemAt(place, { message }));
+      for (const { message, ...place } of printedTests(own, given)) mistakes.push(problemAt(place, { message }));
       const content = escapeBraces(text);
       const resolved = (one: Instance): FileResource => ({
         ...one.file,
@@ -194,7 +191,7 @@ class StacksTemplates {
       });
       if (unknown.length > 0) return resolved;
       const audiences = instances.map((one) => ({ ...one, lines: linesWanting(one.file, crate, one.lines) }));
-      const verdict = this.#trials.judge(text, names, crate, audiences, !namesEdition && differences.length === 0);
+      const verdict = this.#trials.judge(text, names, crate, audiences);
       this.warnings.push(...warningsOf(verdict, problemAt));
       mistakes.push(...mistakesOf(verdict, problemAt));
       if (!verdict.isExact) return resolved;
@@ -248,17 +245,12 @@ function warningsOf({ warning }: Verdict, problemAt: Written["problemAt"]): Prob
   return [problemAt(warning.place, { message })];
 }
 
-function mistakesOf({ quoted, differsAt }: Verdict, problemAt: Written["problemAt"]): Problem[] {
-  const ofJson =
+function mistakesOf({ quoted }: Verdict, problemAt: Written["problemAt"]): Problem[] {
+  if (quoted === null) return [];
+  const message =
     "The filter json writes this value in quotes, since as a number or truth it would not stay as it was written. " +
     "Put it in quotes if a text is meant; else write it as 1.5 or true are written, or print it without json.";
-  const ofEditions =
-    `From line ${differsAt} of its output on, this template gives something else in edition 2, where yes equals ` +
-    `true and versions are compared part by part. ${nameEdition}`;
-  return [
-    ...(quoted === null ? [] : [{ message: ofJson, value: quoted }]),
-    ...(differsAt === null ? [] : [{ message: ofEditions }]),
-  ].map((complaint) => problemAt({ line: 1, column: 1 }, complaint));
+  return [problemAt({ line: 1, column: 1 }, { message, value: quoted })];
 }
 
 function has({ variables }: Crate | PolicyLine, name: string): boolean {

@@ -189,8 +189,6 @@ export interface CrateValues {
   readonly usual: Map<string, Evaluated>;
   /** Counts the characters or steps of a value that was worked out, and throws when they are too many. */
   readonly spend: (count: number, what?: "steps") => void;
-  /** Reports that edition 2 would make something else of this value than edition 1, which is in use. */
-  readonly editionsDiffer: (how: string, value: string) => void;
   /** Ends the whole expansion with this problem. */
   readonly stop: (message: string) => never;
 }
@@ -218,10 +216,6 @@ export class Scope {
 
   get edition(): Edition {
     return this.#crateValues.edition;
-  }
-
-  get editionsDiffer(): CrateValues["editionsDiffer"] {
-    return this.#crateValues.editionsDiffer;
   }
 
   /** The variable that a name such as `db.port` begins with. */
@@ -444,11 +438,7 @@ export class Scope {
         value: whole,
       });
     if (isItemName(name) && item === undefined && found.type === "missing") throw new ValueFault(this.#unknown(name));
-    if (found.type !== "missing" && !this.#takesDefault(found, fallback)) {
-      if (found.size === 0 && ![omit, "[]", "{}"].includes(fallback))
-        this.editionsDiffer("The default replaces this empty list or map only in edition 2.", whole);
-      return found;
-    }
+    if (found.type !== "missing" && !this.#takesDefault(found, fallback)) return found;
     if (fallback === omit) return undefined;
     if (fallback === "[]") return { type: "list", items: [], size: 0, place };
     if (fallback === "{}") return { type: "map", entries: new Map(), size: 0, place };

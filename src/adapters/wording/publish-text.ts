@@ -1,10 +1,12 @@
 /** The changes of a version and what became of it, in the words of the terminal and the pages. */
+import { editionChangeName } from "../../core/policy/edition.ts";
 import type { PolicyChange } from "../../core/policy/difference.ts";
 import type { ListedVersion, Published, Setback } from "../../core/protocol/policy.ts";
 import { countText, shortId } from "./amount-text.ts";
 import { publisherText } from "./explanation-text.ts";
 
-export function changeName({ what, name, isDefault }: Pick<PolicyChange, "what" | "name" | "isDefault">): string {
+export function changeName({ what, name, isDefault, edition }: Omit<PolicyChange, "of">): string {
+  if (edition !== undefined) return editionChangeName(name, edition);
   if (isDefault !== true) return name;
   return what === "removed"
     ? "the waves of the previous version (this one is not staged)"

@@ -8,10 +8,13 @@
 import { compareText, firstTexts } from "../kernel/collections.ts";
 import { atOnce, eachInSlices, type Sliced } from "../kernel/slices.ts";
 import type { Hostname } from "../pattern/hostname.ts";
+import { editionsOnLines } from "./edition-change.ts";
+import { editionChangeName, withoutEdition } from "./edition.ts";
 import { unescapeBraces } from "./fill.ts";
 import { tableOf } from "./line-table.ts";
 import { contentFor, cratesByName, lineResources } from "./live.ts";
 import type { Crate, Policy, PolicyLine } from "./policy.ts";
+import type { Resource } from "./resource.ts";
 import { secrecyOf, type Secrecy } from "./secrecy.ts";
 import { hiddenText } from "./secrets.ts";
 import { shownValue } from "./variable-value.ts";
@@ -86,11 +89,14 @@ export function* changingMachinesInSlices(
     const kind = JSON.stringify([from?.crates, to?.crates, values]);
     isEstimate ||= left <= 0;
     if (left > 0) {
-      const had = resourcesOf(old, from);
+      const editions = editionsOnLines(old.policy, from, after, to).map(
+        (one) => `changed crate ${editionChangeName(...one)}`,
+      );
+      const had = resourcesOf(old, from, editions.length > 0);
       yield;
-      const gets = resourcesOf(next, to);
+      const gets = resourcesOf(next, to, editions.length > 0);
       left -= had.size + gets.size;
-      old.alike.set(kind, resourceChanges(had, gets));
+      old.alike.set(kind, [...editions, ...resourceChanges(had, gets)]);
     }
     const resources = old.alike.get(kind) ?? ["not compared: there are too many different entries"];
     if (resources.length === 0) continue;
@@ -187,11 +193,17 @@ function newValues({ old, from, to }: Move, next: Side, { isSecret }: Secrecy): 
 }
 
 /** By id, what a line gives, in the order of a run. */
-function resourcesOf({ policy, crates }: Side, line: PolicyLine | undefined): ReadonlyMap<string, string> {
+function resourcesOf(
+  { policy, crates }: Side,
+  line: PolicyLine | undefined,
+  ignoresEdition: boolean,
+): ReadonlyMap<string, string> {
   const sorted = line === undefined ? null : lineResources(policy, line);
   const isStrict = line?.crates.some((name) => crates.get(name)?.isStrict === true) === true;
   const resources = sorted?.ok === true ? sorted.resources : [];
-  return new Map(resources.map((one) => [declarationId(one), JSON.stringify([one, isStrict ? rulesFor(one) : []])]));
+  const textOf = (one: Resource): string =>
+    JSON.stringify([ignoresEdition ? withoutEdition(one) : one, isStrict ? rulesFor(one) : []]);
+  return new Map(resources.map((one) => [declarationId(one), textOf(one)]));
 }
 
 function resourceChanges(had: ReadonlyMap<string, string>, gets: ReadonlyMap<string, string>): string[] {

@@ -3,6 +3,7 @@ import { memoized } from "../kernel/collections.ts";
 import { decodeUtf8 } from "../kernel/utf8.ts";
 import { atOnce, eachInSlices, type Sliced } from "../kernel/slices.ts";
 import { allChangesInSlices, changesWithPlan, changesMax, type PolicyChange } from "./difference.ts";
+import { editionName } from "./edition.ts";
 import { listedResources } from "./expansion.ts";
 import { sourcesIn, filesOf } from "./file-source.ts";
 import { unescapeBraces } from "./fill.ts";
@@ -59,11 +60,13 @@ export function* rawTexts(
   const old = yield* partsOf(before, wanted);
   const next = yield* partsOf(after, wanted);
   return changes.map((change, at) => {
-    if (at >= first) return { what: change.what, of: change.of, name: change.name, before: "", after: "" };
+    if (at >= first) return { ...change, before: "", after: "" };
     const key = `${change.of} ${change.name}`;
     const was = old.get(key) ?? [];
     const is = next.get(key) ?? [];
     const known = new Map(was.flatMap(({ variables = [] }) => variables));
+    // Only one edition may keep the quotes of a value, which is no edit.
+    const ofEditions = change.edition === undefined ? [] : [...was, ...is].flatMap(({ variables = [] }) => variables);
     const shown = ([name, value]: Variables[number], all: ReadonlyMap<string, string>): string =>
       isMadeName(name)
         ? field(name.slice(name.indexOf(".") + 1), noteText(name, value))
@@ -73,7 +76,7 @@ export function* rawTexts(
     const textOf = (parts: readonly Part[]): string =>
       parts
         .map(({ text, variables = [] }) => {
-          const all = new Map(variables);
+          const all = new Map([...ofEditions, ...variables]);
           return text() + variables.map((one) => (isNotationName(one[0]) ? "" : shown(one, all))).join("");
         })
         .join("");
@@ -172,7 +175,7 @@ function* partsOf(policy: Policy | null, wanted: ReadonlySet<string>): Sliced<Re
 
 /** The values that the publish has put beside a template or condition, such as its item. No other part may show them. */
 function boundText(resource: Resource): string {
-  const isBound = (name: string, value: string): boolean => value !== `{{ ${name} }}`;
+  const isBound = (name: string, value: string): boolean => name !== editionName && value !== `{{ ${name} }}`;
   const tested = (resource.whenValues ?? []).map((entry) => {
     const [name = ""] = entry.split("=", 1);
     const value = entry.slice(name.length + 1);

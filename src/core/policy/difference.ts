@@ -2,6 +2,8 @@
 import { append, memoized, sameTexts } from "../kernel/collections.ts";
 import { atOnce, eachInSlices, memoizedInSlices, type Sliced } from "../kernel/slices.ts";
 import { encodeCatalog } from "./codec.ts";
+import { changedEditions } from "./edition-change.ts";
+import { withoutEdition, type Edition } from "./edition.ts";
 import { listedResources, type ListedResource } from "./expansion.ts";
 import { catalogFingerprint } from "./live.ts";
 import { defaultPlan, planPath, type Plan } from "./plan.ts";
@@ -11,6 +13,7 @@ import { lazyMaskOf, shownName } from "./secrecy.ts";
 import { resourceId, type FileSource } from "./resource.ts";
 import { filesOf } from "./file-source.ts";
 import { carriersInSlices, rulesIn } from "./strict-rules.ts";
+import { isNotationName } from "./variable-value.ts";
 
 export interface PolicyChange {
   readonly what: "added" | "removed" | "changed";
@@ -19,6 +22,8 @@ export interface PolicyChange {
   readonly name: string;
   /** Set for the plan that `--staged` has supplied, which is in no file. */
   readonly isDefault?: boolean;
+  /** Set for a crate that had the other edition before. Its templates and conditions are not listed for that. */
+  readonly edition?: Edition;
 }
 
 /** Maximum number of listed changes; `more` counts the others. */
@@ -40,11 +45,17 @@ export function allChanges(before: Policy | null, after: Policy): readonly Polic
 /** The result is kept, so the functions of this file take no time for these two policies afterwards. */
 export const allChangesInSlices: (before: Policy | null, after: Policy) => Sliced<readonly PolicyChange[]> =
   memoizedInSlices(function* (before, after) {
-    const renderings = yield* changesOf("rendering", templatesOf(before), templatesOf(after), String);
+    const editions = changedEditions(before, after);
+    const renderings = yield* changesOf(
+      "rendering",
+      templatesOf(before, editions),
+      templatesOf(after, editions),
+      String,
+    );
     return [
       ...renderings.filter(({ what }) => what === "changed"),
-      ...(yield* lineChanges(before?.lines ?? [], after.lines)),
-      ...(yield* crateChanges(before ?? { lines: [], crates: [], sources: [] }, after)),
+      ...(yield* lineChanges(before?.lines ?? [], after.lines, notationsOfEditions(before, after, editions))),
+      ...(yield* crateChanges(before ?? { lines: [], crates: [], sources: [] }, after, editions)),
       ...(yield* changesOf("file", filesByPath(before), filesByPath(after), ({ digest }) => digest)),
     ];
   });
@@ -71,11 +82,28 @@ export function policyDifference(before: Policy | null, after: Policy): PolicyDi
   return { changes: listed, more: Math.max(0, changes.length - changesMax) };
 }
 
-function* lineChanges(before: readonly PolicyLine[], after: readonly PolicyLine[]): Sliced<PolicyChange[]> {
+type Editions = ReadonlyMap<string, Edition>;
+
+/** The variables that hold notations, and that crates and their lines have in only one of their editions. */
+function notationsOfEditions(before: Policy | null, after: Policy, editions: Editions): ReadonlySet<string> {
+  const namesIn = (policy: Policy | null): Set<string> => {
+    const variables = (policy?.crates ?? []).flatMap((crate) => (editions.has(crate.name) ? crate.variables : []));
+    return new Set(variables.map(([name]) => name).filter(isNotationName));
+  };
+  return namesIn(before).symmetricDifference(namesIn(after));
+}
+
+function* lineChanges(
+  before: readonly PolicyLine[],
+  after: readonly PolicyLine[],
+  ignored: ReadonlySet<string>,
+): Sliced<PolicyChange[]> {
   const old = byName(before, lineName);
   yield;
   const now = byName(after, lineName);
-  const changes = yield* changesOf("line", old, now, (line) => JSON.stringify(line));
+  const changes = yield* changesOf("line", old, now, (line) =>
+    JSON.stringify({ ...line, variables: line.variables.filter(([name]) => !ignored.has(name)) }),
+  );
   const kept = (lines: readonly PolicyLine[], others: ReadonlyMap<string, PolicyLine>): string[] =>
     lines.map(lineName).filter((name) => others.has(name));
   // The first matching line wins, so their order has a meaning.
@@ -83,7 +111,7 @@ function* lineChanges(before: readonly PolicyLine[], after: readonly PolicyLine[
   return [...changes, { what: "changed", of: "line", name: "order" }];
 }
 
-function* crateChanges(before: Policy, after: Policy): Sliced<PolicyChange[]> {
+function* crateChanges(before: Policy, after: Policy, editions: Editions): Sliced<PolicyChange[]> {
   const old = byName(before.crates, (crate) => crate.name);
   const now = byName(after.crates, (crate) => crate.name);
   for (const policy of [before, after]) yield* carriersInSlices(null, policy);
@@ -93,10 +121,11 @@ function* crateChanges(before: Policy, after: Policy): Sliced<PolicyChange[]> {
   const changes: PolicyChange[] = [];
   for (const change of yield* changesOf("crate", old, now, crateText)) {
     const { name } = change;
-    const had = resourcesOf(before, old.get(name));
-    const has = resourcesOf(after, now.get(name));
+    const edition = editions.get(name);
+    const had = resourcesOf(before, old.get(name), edition !== undefined);
+    const has = resourcesOf(after, now.get(name), edition !== undefined);
     const resources = yield* changesOf("resource", had, has, (text) => text());
-    changes.push(change);
+    changes.push(edition === undefined ? change : { ...change, edition });
     // An expanded crate may have more resources than a call takes arguments.
     yield* eachInSlices(resources, (one) => void changes.push({ ...one, name: `${name}: ${one.name}` }));
   }
@@ -129,18 +158,23 @@ function byName<T>(items: readonly T[], name: (item: T) => string): ReadonlyMap<
 const lineName = ({ match }: PolicyLine): string => match;
 
 /** By id, the text of each resource of a crate. It has all declarations, since a later one may add to the first. */
-function resourcesOf(policy: Policy, crate: Crate | undefined): ReadonlyMap<string, () => string> {
+function resourcesOf(
+  policy: Policy,
+  crate: Crate | undefined,
+  ignoresEdition: boolean,
+): ReadonlyMap<string, () => string> {
   const byId = new Map<string, ListedResource[]>();
   if (crate === undefined) return new Map();
-  for (const one of listedResources(crate)) append(byId, one.name, one);
+  for (const one of listedResources(crate))
+    append(byId, one.name, ignoresEdition ? { ...one, resource: withoutEdition(one.resource) } : one);
   return new Map([...byId].map(([id, listed]) => [id, () => textOf(listed, policy, crate)]));
 }
 
-/** For each template, whether it is rendered exactly. */
-function templatesOf(policy: Policy | null): ReadonlyMap<string, boolean> {
+/** For each template, whether it is rendered exactly. A change of edition says that already. */
+function templatesOf(policy: Policy | null, editions: Editions): ReadonlyMap<string, boolean> {
   const templates = new Map<string, boolean>();
   for (const { name, resources } of policy?.crates ?? []) {
-    for (const one of resources) {
+    for (const one of editions.has(name) ? [] : resources) {
       if (one.kind === "file" && one.template !== undefined)
         templates.set(`${name}: ${resourceId(one)}`, one.notations !== undefined);
     }

@@ -20,7 +20,8 @@ import type { Secrecy } from "./secrecy.ts";
 import { hiddenText } from "./secrets.ts";
 import { required } from "../kernel/assert.ts";
 import { conditionOf, declarationId, selectResources } from "./conditions/selection.ts";
-import { editionName } from "./edition.ts";
+import { editionsOnLines } from "./edition-change.ts";
+import { editionOfResource, withoutEdition } from "./edition.ts";
 import { rulesFor } from "./strict-rules.ts";
 
 /** One thing that a machine gets. It has changed exactly when `identity` has; `text` is without secrets. */
@@ -48,9 +49,17 @@ export function machineChanges(
 ): MachineChanges {
   const oldLine = tableOf(before?.lines ?? []).find(hostname);
   const newLine = tableOf(after.lines).find(hostname);
-  const old = before === null || oldLine === undefined ? new Map<string, Part>() : partsOf(before, oldLine, secrecy);
-  const next = newLine === undefined ? new Map<string, Part>() : partsOf(after, newLine, secrecy);
-  const texts = [...new Set([...next.keys(), ...old.keys()])].flatMap((key) => changeOf(old.get(key), next.get(key)));
+  const editions = editionsOnLines(before, oldLine, after, newLine);
+  const sideOf = (policy: Policy | null, line: PolicyLine | undefined): Map<string, Part> =>
+    policy === null || line === undefined ? new Map() : partsOf(policy, line, secrecy, editions.length > 0);
+  const old = sideOf(before, oldLine);
+  const next = sideOf(after, newLine);
+  const texts: ChangedText[] = [
+    ...editions.map(
+      ([name, edition]) => ({ what: "changed", of: "crate", name, edition, before: "", after: "" }) as const,
+    ),
+    ...[...new Set([...next.keys(), ...old.keys()])].flatMap((key) => changeOf(old.get(key), next.get(key))),
+  ];
   const kept = (one: typeof old, other: typeof old): string =>
     [...one].flatMap(([key, { of, name }]) => (of === "resource" && other.has(key) ? `${name}\n` : [])).join("");
   const order = { before: kept(old, next), after: kept(next, old) };
@@ -69,7 +78,12 @@ function changeOf(was: Part | undefined, is: Part | undefined): ChangedText[] {
 }
 
 /** The line, the resources in the order of a run, and the files. */
-function partsOf({ crates }: Policy, line: PolicyLine, { isSecret, mask }: Secrecy): Map<string, Part> {
+function partsOf(
+  { crates }: Policy,
+  line: PolicyLine,
+  { isSecret, mask }: Secrecy,
+  ignoresEdition: boolean,
+): Map<string, Part> {
   const byName = cratesByName(crates);
   const declared = line.crates
     .flatMap((name) => byName.get(name) ?? [])
@@ -95,15 +109,16 @@ function partsOf({ crates }: Policy, line: PolicyLine, { isSecret, mask }: Secre
     const id = declarationId(real);
     const [shown] = mergeResources(byId.get(id) ?? []);
     if (shown === undefined) continue;
-    const rules = isStrict ? rulesFor(real) : [];
-    const identity = catalogFingerprint(encodeCatalog([real])) + rules.join();
+    const isFirst = !ignoresEdition && editionOfResource(real) === 1;
+    const rules = [...(isStrict ? rulesFor(real) : []), ...(isFirst ? ["in edition 1"] : [])];
+    const identity = catalogFingerprint(encodeCatalog([ignoresEdition ? withoutEdition(real) : real])) + rules.join();
     const hidden = "secrets" in real ? JSON.stringify(real.secrets) : undefined;
     const part = {
       of: "resource",
       name: mask(declarationId(shown)),
       identity,
       rules,
-      text: filledText(shown),
+      text: filledText(ignoresEdition ? withoutEdition(shown) : shown),
     } as const;
     parts.set(`resource ${id}`, hidden === undefined ? part : { ...part, hidden });
   }
@@ -114,6 +129,7 @@ function partsOf({ crates }: Policy, line: PolicyLine, { isSecret, mask }: Secre
 
 function filledText(resource: Resource): string {
   if (resource.kind !== "file" || resource.template === undefined) return unescapeBraces(resourceText(resource));
-  const used = templateValuesText(resource, (name) => name === editionName || !name.startsWith("envoy."));
-  return resourceText(resource) + (resource.notations === undefined ? "" : field("rendering", "exact")) + used;
+  const used = templateValuesText(resource, (name) => !name.startsWith("envoy."));
+  const isExact = resource.notations !== undefined && editionOfResource(resource) === 1;
+  return resourceText(resource) + (isExact ? field("rendering", "exact") : "") + used;
 }

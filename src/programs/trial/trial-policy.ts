@@ -42,7 +42,7 @@ export const managedFile = "etc/motd";
 
 /** Writes `stacks/` of a server's data directory, ready to be published, and returns its path. Agents before 0.3.0 need edition 1. */
 export function writeTrialStacks(dataDir: string, edition: Edition = 2): string {
-  const head = edition === 2 ? "edition: 2\n" : "";
+  const head = edition === 1 ? "edition: 1\n" : "";
   const stacks = join(dataDir, "stacks");
   const crates = join(stacks, "configcrates");
   mkdirSync(crates, { recursive: true });

@@ -1,17 +1,10 @@
-/**
- * Finds template syntax that would reach a machine as it is: in a crate that names no edition, and in a source file that
- * is not marked as a template.
- */
-import type { Variables } from "../../../core/policy/policy.ts";
-import { plainValue } from "../../../core/policy/variable-value.ts";
+/** Finds template syntax that would reach a machine as it is, in a source file that is not marked as a template. */
 import type { Path, Problem } from "../../yaml/problem.ts";
 import type { LoadedCrate } from "../check.ts";
-import { editionChoice } from "../editions.ts";
-import { takesVariables, type Written } from "../entries.ts";
+import type { Written } from "../entries.ts";
 import type { UnexpandedCrate } from "../expand.ts";
 import type { StacksFiles } from "../files.ts";
 import type { PlacedLine } from "../layers.ts";
-import { hasIdleLogic, reference } from "../logic.ts";
 import { jinjaComment } from "./templates.ts";
 import { beginningsOf } from "../values.ts";
 
@@ -30,45 +23,6 @@ const liquidTag =
 const tagInFileMessage =
   "This has a tag or a comment of a template, which is written to the machine as it is. Write `template: true` to " +
   "have it rendered, or `template: false` if it is to stay.";
-
-const staysText = "In edition 1, this logic stays as text.";
-const plainReference = /\{\{\s*[a-z][a-z0-9_.]*\s*\}\}/gu;
-
-/** The fields and values with logic that only edition 2 works out. */
-export function idleLogic({ lines, crates, unexpanded, secrets }: ReadStacks): Problem[] {
-  const inValues = (variables: Variables): Path[] =>
-    variables.flatMap(([name, value]) =>
-      /\{[{%]/u.test(value) && !secrets.names.has(name)
-        ? pathsTo(plainValue(value), ["variables", name], (text) => hasIdleLogic(text, plainReference)).slice(0, 1)
-        : [],
-    );
-  const unnamed = [...crates].flatMap(([name, loaded]) => {
-    const written = unexpanded.get(name);
-    return written?.namesEdition === false ? { name, loaded, written } : [];
-  });
-  const ofLines = (unnamed.length === 0 ? [] : lines).flatMap(({ line, problemAt, at }) =>
-    inValues(line.variables).flatMap((path) =>
-      unnamed
-        .filter(({ name, loaded }) => line.crates.includes(name) && loaded.variableNames.has(String(path[1])))
-        .map(({ name }) =>
-          problemAt([at, ...path], { message: `${staysText} Begin the crate ${name} ${editionChoice}` }),
-        ),
-    ),
-  );
-  const ofCrates = unnamed.flatMap(({ name, loaded, written }) => {
-    const complaint = { message: `${staysText} Begin the crate ${name} ${editionChoice}` };
-    const inFields = written.entries.flatMap((entry, at) =>
-      Object.keys(entry)
-        .filter((key) => takesVariables(entry, key))
-        .flatMap((key) => pathsTo(entry[key], ["resources", at, key], (text) => hasIdleLogic(text, reference))),
-    );
-    return [
-      ...inValues(loaded.crate.variables).map((path) => loaded.problemAt(path, complaint)),
-      ...inFields.map((path) => written.problemAt(path, complaint)),
-    ];
-  });
-  return [...ofLines, ...ofCrates];
-}
 
 /** Adds to the `mistakes` of each crate. */
 export function reviewSources({ crates, unexpanded, made }: ReadStacks, files: StacksFiles): void {

@@ -134,6 +134,11 @@ export const commandErrors = {
     "A publish or a change of authors would take a halted change to further machines.",
     "correct the change, or vigocli rollout abort, or vigocli rollout resume",
   ],
+  EDITION_NEEDED: [
+    "conflict",
+    "A crate names no edition, and would be read in another one than in the live version.",
+    "begin it with `edition: 1` to keep its meaning, or with `edition: 2` to take today's language",
+  ],
   ROLLOUT_UNFINISHED: [
     "conflict",
     "A publish without waves would give the changes of an unfinished rollout to all machines at once.",

@@ -20,8 +20,9 @@ export function lineDiffs(texts: readonly ChangedText[]): LineDiff[] {
     const all = diffLines(text, room);
     const lines = all.slice(0, room);
     left -= lines.length;
-    const { what, of, name, isDefault } = text;
-    return { what, of, name, ...(isDefault === true && { isDefault }), lines, more: all.length - lines.length };
+    const { what, of, name, isDefault, edition } = text;
+    const marks = { ...(isDefault === true && { isDefault }), ...(edition && { edition }) };
+    return { what, of, name, ...marks, lines, more: all.length - lines.length };
   });
 }
 

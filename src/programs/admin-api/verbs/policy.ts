@@ -36,6 +36,7 @@ const changeSchema = z
       .boolean()
       .exactOptional()
       .describe("Set for the plan that `staged` has supplied, which is in no file."),
+    edition: z.literal([1, 2]).exactOptional().describe("Set for a crate that had the other edition before."),
   })
   .meta({ id: "Change", description: "One difference between two versions of the policy." });
 

@@ -13,7 +13,8 @@ import { releaseOf } from "../../../core/authors/release.ts";
 import { comesAfter } from "../../../core/authors/position.ts";
 import { equalBytes } from "../../../core/kernel/bytes.ts";
 import { wallText } from "../../../core/kernel/time.ts";
-import { withPlan } from "../../../core/policy/codec.ts";
+import { unsigned, withPlan } from "../../../core/policy/codec.ts";
+import { onlyNamesEditions } from "../../../core/policy/edition-change.ts";
 import type { Policy } from "../../../core/policy/policy.ts";
 import { planChanged } from "../../../core/protocol/policy.ts";
 import { isStuck } from "../../../core/protocol/rollouts.ts";
@@ -49,7 +50,9 @@ export async function publishFolder(
   const path = ownStacks(session, options.stacks).folder;
   const { policy: written, warned } = readOwnStacks(path);
   // Authors sign the plan too, so that of --staged is added before the signing.
-  const policy = options.staged === true ? withPlan(written) : written;
+  const planned = options.staged === true ? withPlan(written) : written;
+  const body = unsigned(live.policy);
+  const policy = onlyNamesEditions(planned, body) ? body : planned;
   const folder = stacksReader(path);
   const { versions, isDisputed = false } = await session.ask("config-history", {});
   const row = versions.find(({ isLive }) => isLive);

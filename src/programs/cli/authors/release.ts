@@ -21,6 +21,7 @@ import { changingMachines } from "../../../core/policy/change-groups.ts";
 import { changedTexts } from "../../../core/policy/changed-texts.ts";
 import { encodePolicy, encodeSigning, unsigned } from "../../../core/policy/codec.ts";
 import { policyDifference } from "../../../core/policy/difference.ts";
+import { onlyNamesEditions, whyEditionNeeded } from "../../../core/policy/edition-change.ts";
 import { LivePolicy, policyDigest } from "../../../core/policy/live.ts";
 import type { Policy } from "../../../core/policy/policy.ts";
 import { planChanged } from "../../../core/protocol/policy.ts";
@@ -76,12 +77,22 @@ export function bodyDigest(policy: Policy): string {
 export function isOwnPolicy(own: Policy, version: Policy): boolean {
   // For 0.6.0, whose versions have no strict crates.
   const unmarked = { ...own, crates: own.crates.map(({ isStrict: _, ...crate }) => crate) };
-  return [own, unmarked].map(bodyDigest).includes(bodyDigest(version));
+  return [own, unmarked].some(
+    (one) => bodyDigest(one) === bodyDigest(version) || onlyNamesEditions(one, unsigned(version)),
+  );
+}
+
+/** Throws `Refused` if a folder would change the edition of a crate without saying so. */
+export function requireEditions(live: Policy, own: Policy): void {
+  const refusal = whyEditionNeeded(live, own);
+  if (refusal !== null) throw new Refused(refusal);
 }
 
 /** Takes the draft through the steps above. If signatures are still missing at the end, it becomes a proposal. */
 export async function release(session: Session, order: ReleaseOrder): Promise<Published | null> {
   const { live, draft, options, folder, rollback } = order;
+  // The author must not depend on the bolt for this either.
+  if (rollback === undefined) requireEditions(live.policy, draft);
   const duties = dutiesOf(draft.signing);
   const signers = options.dryRun ? [] : chooseSigners(session, order, duties);
   // For a draft from the user's folder, the bolt checks that it undoes no version that the folder lacks, unless forced.

@@ -16,7 +16,7 @@ import { awaitBriefly } from "../standby/pair-session.ts";
 import { draftOf, dutiesOf, missingSignatures, noAuthor, signersFor } from "./draft.ts";
 import { fetchVersion, ownStacks, readOwnStacks, type Fetched } from "./live.ts";
 import { newestKnown, rememberedLists } from "./memory.ts";
-import { release } from "./release.ts";
+import { requireEditions, release } from "./release.ts";
 
 export async function restore(session: Session, options: PublishOptions): Promise<void> {
   const known = newestKnown(session);
@@ -36,6 +36,7 @@ export async function restore(session: Session, options: PublishOptions): Promis
   }
   const { folder } = ownStacks(session, options.stacks);
   const { policy, warned } = readOwnStacks(folder);
+  requireEditions(live.policy, policy);
   const draft = draftOf(policy, lists, Math.max(session.host.nowMs(), known.number + 1));
   if (options.dryRun) {
     const planned = await session.ask("authors-init", { policy: toHex(encodePolicy(draft)), dryRun: true });

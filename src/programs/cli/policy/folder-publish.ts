@@ -13,7 +13,9 @@ import type { Policy } from "../../../core/policy/policy.ts";
 import type { FileSource } from "../../../core/policy/resource.ts";
 import { sourceChanged } from "../../../core/rooms/policy/policy/refusals.ts";
 import { toHex } from "../../../core/kernel/hex.ts";
-import { readOwnStacks } from "../authors/live.ts";
+import { fetchVersion, readOwnStacks } from "../authors/live.ts";
+import { requireEditions } from "../authors/release.ts";
+import { askStatus } from "../members/status.ts";
 import { refusalIn, type Session } from "../session.ts";
 import { serverReader } from "./policy-diff.ts";
 import {
@@ -32,6 +34,9 @@ export async function publishFromHere(
 ): Promise<Published | null> {
   const { message, leaveBehind, force, tree, on } = options;
   const { policy, warned } = readOwnStacks(path);
+  // For the last release, whose server does not ask for the edition of a crate.
+  if ((await askStatus(session)).version?.startsWith("0.7.") === true)
+    requireEditions((await fetchVersion(session)).policy, policy);
   const folder = `${session.host.hostname}:${path}`.slice(0, 300);
   const input = {
     policy: toHex(encodePolicy(policy)),

@@ -131,7 +131,7 @@ describe("a publish", () => {
 
   test.each([
     ["envoy.release <= 13", "envoy.release >= 13"],
-    ["envoy.release > 12", "envoy.release < 13"],
+    ["envoy.release > 11", "envoy.release < 13"],
     ["envoy.release == 12", 'envoy.architecture == "arm64"'],
     ["tls", "envoy.reboot_due"],
   ])("PO-42 refuses a contradiction that only machines with %s and %s meet", (first, second) => {
@@ -195,7 +195,7 @@ resources:
 
   test("PO-43 a machine is sent nothing of a resource that its variables leave out", () => {
     const live = served(app(crate, lines));
-    expect(live.level).toBe(5);
+    expect([live.level, served(app(`edition: 1\n${crate}`, lines)).level]).toEqual([6, 5]);
     expect(sentTo(live, db).map(resourceId)).toEqual(["file /site", "file /site", "command reload"]);
     expect(JSON.stringify(sentTo(live, web))).toContain("hunter2");
     expect(leftOutReport(live, db)?.outcomes[0]).toEqual({

@@ -1,85 +1,198 @@
-/** A crate that names no edition is refused where the editions differ, and `edition: 1` keeps the old meaning. */
-import { expect, test } from "vitest";
-import { tolerantly } from "../../../../src/adapters/compiler/stacks.ts";
-import { readTexts, remarksOnResources, sentTo, served } from "../../../support/stacks-texts.ts";
+/** A crate without `edition` is in edition 2, and no publish takes one there from edition 1 without being told. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { encodePolicy } from "../../../../src/core/policy/codec.ts";
+import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
+import { changingMachines } from "../../../../src/core/policy/change-groups.ts";
+import { changedTexts } from "../../../../src/core/policy/changed-texts.ts";
+import {
+  onlyNamesEditions,
+  sourcesWithEditions,
+  whyEditionNeeded,
+} from "../../../../src/core/policy/edition-change.ts";
+import { namedEdition, withFirstEdition } from "../../../../src/core/policy/edition-lines.ts";
+import { machineChanges } from "../../../../src/core/policy/machine-changes.ts";
+import type { Policy } from "../../../../src/core/policy/policy.ts";
+import { secrecyOf } from "../../../../src/core/policy/secrecy.ts";
+import { applyIn } from "../../../support/apply-catalog.ts";
+import { tempFolder } from "../../../support/temp-folder.ts";
+import { remarksOnResources, sentTo, served, storedUnnamed, type Texts } from "../../../support/stacks-texts.ts";
 
 const variables = `variables:
   tls: yes
   port: 80
   sites: [shop]
   empty: []
-  disk: {size: 5}
-  users: [{name: ann, admin: yes, keys: [a]}]
-  copy: "{{ sites }}"
-  wanted: 9
+  quoted: "1"
+  edition: 2
 `;
+const path = "configcrates/app.vgo";
 const file = (content: string, more = {}): object => ({ file: "/f", content, ...more });
 const when = (test: string, more = {}): object => file("x", { when: test, ...more });
-const template = (content: string): object => file(content, { template: true });
+const template = (content: string, more = {}): object => file(content, { template: true, ...more });
 const crate = (resource: object, more = ""): string => `${variables}${more}resources: [${JSON.stringify(resource)}]\n`;
-const remarks = (text: string): readonly string[] => remarksOnResources({ "configcrates/app.vgo": text });
+const remarks = (text: string): readonly string[] => remarksOnResources({ [path]: text });
+const policyOf = (text: string, more: Texts = {}): Policy => served({ [path]: text, ...more }).policy;
+const pulled = (policy: Policy): Texts =>
+  Object.fromEntries(sourcesWithEditions(policy).map((one) => [one.path, one.text]));
 
-test.each<[string, object, string?]>([
+test("a crate without an edition is compiled as one of edition 2", () => {
+  const text = crate(template("{% if tls == true %}{{ sites | yaml }}{% endif %}", { when: "sites.size > 0" }));
+  expect(policyOf(text).crates).toEqual(policyOf(`edition: 2\n${text}`).crates);
+  const field = crate(file("{{ sites | join: ',' | upcase }}"));
+  expect(sentTo(served({ [path]: field }), "web1")).toMatchObject([{ content: "SHOP" }]);
+  expect(remarks(`edition: 1\n${field}`)).toEqual([expect.stringContaining("the only filter is default")]);
+});
+
+test.each<[string, object, string?, string?]>([
+  ["a template", template('{% if envoy.codename == "jammy" and tls == true %}a{% endif %}')],
+  ["a condition", when("tls == true")],
   ["a tag in a content", file("{% if tls %}a{% else %}b{% endif %}")],
-  ["a tag beside template: false", file("{% raw %}a{% endraw %}", { template: false })],
-  ["an unknown tag", file("{% block a %}")],
+  ["a tag with quotes", file(`{% assign a = "b" %}`)],
+  ["raw", file("{% raw %}{% if a %}{% endraw %}")],
   ["a tag in a command", { command: "c", run: "a {% if tls %}b{% endif %}", creates: "/c" }],
   ["a filter in a value", file("{{ v }}"), '  v: "{{ port | plus: 1 }}"\n'],
-  ["a default in a value", file("{{ v }}"), `  v: "{{ port | default: 1 }}"\n`],
-  ["a default for an empty list", file("x", { file: "/{{ item }}", each: "{{ empty | default: sites }}" })],
-  ["yes and true", when("tls == true")],
-  ["yes in a list", when("tls in [true]")],
-  ["the size of a list", when("sites.size > 0")],
-  ["the size of a copy", when("copy.size > 0")],
-  ["the size in an item", when("item.keys.size > 0", { each: "{{ users }}" })],
-  ["the first of a list", when("envoy.hostname == sites.first")],
-  ["a release with parts", when("envoy.release == 9")],
-  ["that in a variable", when("envoy.release > wanted")],
-  ["a part of a kernel", when('envoy.kernel <= "6.1.0-30"')],
-  ["yes and true in a template", template("{% if tls == true %}a{% endif %}")],
-  ["that in case", template("{% case tls %}{% when true %}a{% endcase %}")],
-  ["that in where", template('{{ users | where: "admin", true | size }}')],
-  ["and before or", template("{% if tls and port or empty %}a{% endif %}")],
-  ["versions in a template", template('{% if envoy.release >= "8.9" %}a{% endif %}')],
-  ["a release in case", template("{% case envoy.release %}{% when 9 %}a{% endcase %}")],
-  ["an order of words", template('{% if "a" < "b" %}a{% endif %}')],
-  ["a hidden fact", template("{{ envoy.address }}"), "  envoy: {address: proxy}\n"],
-])("%s is refused without an edition, and passes with edition 1", (_, resource, more) => {
+  ["a default in a value", file("{{ v }}"), `  v: '{{ port | default: ''1'' }}'\n`],
+  ["a filter in a list", file("{{ item }}", { each: "{{ v }}" }), '  v: ["{{ port | plus: 1 }}"]\n'],
+  ["a filter in the value of a line", file("{{ quoted }}"), "", '{quoted: "{{ port | plus: 1 }}"}'],
+])("PO-140 PO-141 %s of edition 1 needs an edition, which a pull writes", (_, resource, more, ofLine = "{}") => {
   const text = crate(resource, more);
-  expect(remarks(text)).toContainEqual(expect.stringMatching(/app.vgo:\d+:\d+ CONFIG_INVALID .*with `edition: 1`/u));
-  expect(remarks(`edition: 1\n${text}`).filter((one) => !/Nothing reads the key|No item has/u.test(one))).toEqual([]);
+  const lines = { "envoys.vgo": `- {match: "*", crates: [app], variables: ${ofLine}}` };
+  const live = storedUnnamed({ [path]: text, ...lines });
+  expect(whyEditionNeeded(live, policyOf(text, lines))).toHaveProperty("code", "EDITION_NEEDED");
+  for (const edition of [1, 2])
+    expect(whyEditionNeeded(live, policyOf(`edition: ${edition}\n${text}`, lines))).toBeNull();
+  expect(whyEditionNeeded(policyOf(`edition: 1\n${text}`, lines), policyOf(text, lines))).not.toBeNull();
+  expect(whyEditionNeeded(policyOf(`edition: 2\n${text}`, lines), policyOf(text, lines))).toBeNull();
+  expect(onlyNamesEditions(served(pulled(live)).policy, live)).toBe(true);
+  expect(pulled(policyOf(text, lines))).toMatchObject({ [path]: text });
 });
 
 test.each<[string, object, string?]>([
-  ["variables and defaults", file("{{ port }} {{ disk.size }} {{ disk.name | default: 'a' }} {{{{ x }}")],
+  ["variables and defaults", file("{{ port }} {{ nothing | default: 'a' }} {{{{ x | y }}")],
   ["percent signs", file(`\${x%} %{%d}t`)],
-  ["a template of Go", file("{{ v }}"), '  v: "{{.Name}} {{ $labels.a }}"\n'],
   ["a secret with braces", file("{{ pw }}", { mode: "0600" }), 'secrets: {pw: "{% if a %}"}\n'],
-  ["an empty default", file("x", { file: "/{{ item }}", each: "{{ empty | default: [] }}" })],
-  ["plain tests", when('tls and port == 80 and disk.size > 1 and "shop" in sites')],
-  ["a release of Debian", when('envoy.release == 12 or envoy.release == "24.04" or envoy.kernel >= "6.1"')],
-  [
-    "a plain template",
-    template("{% for a in sites %}{% if tls and envoy.release >= 12 %}{{ a }}{% endif %}{% endfor %}"),
-  ],
-])("%s needs no edition", (_, resource, more) => {
-  expect(remarks(crate(resource, more))).toEqual([]);
+  ["a list", file("x", { file: "/{{ item }}", each: "{{ sites }}" })],
+])("PO-140 a crate with %s keeps its bytes without an edition", (_, resource, more) => {
+  const text = crate(resource, more);
+  const live = storedUnnamed({ [path]: text });
+  expect(encodePolicy(policyOf(text))).toEqual(encodePolicy(live));
+  expect(whyEditionNeeded(live, policyOf(crate(when("tls"))))).toBeNull();
+  expect(pulled(live)).toMatchObject({ [path]: text });
 });
 
-test("logic in the value of a line is refused there, with the name of the crate", () => {
-  const lines = '- {match: "*", crates: [app], variables: {port: "{{ wanted | plus: 1 }}"}}';
-  expect(remarksOnResources({ "envoys.vgo": lines, "configcrates/app.vgo": crate(file("{{ port }}")) })).toEqual([
-    expect.stringMatching(/^stacks\/envoys.vgo:1:49 .* Begin the crate app with `edition: 2`/u),
-  ]);
+test("PO-140 a template of Go in a value needs no edition, and no newer agent", async () => {
+  const texts = { [path]: crate(file("{{ v }}"), '  v: "{{.Name}} {{ $labels.a }}"\n') };
+  const live = served(texts);
+  expect([whyEditionNeeded(storedUnnamed(texts), live.policy), live.levelFor("web1" as Hostname)]).toEqual([null, 1]);
+  const root = tempFolder();
+  await applyIn(root, sentTo(live, "web1"));
+  expect(readFileSync(join(root, "f"), "utf8")).toBe("{{.Name}} {{ $labels.a }}");
 });
 
-test("a refused folder still gives the policy to compare a stored version with, and so does edition 1", () => {
-  const content = "{% if tls %}a{% endif %}";
-  const refused = readTexts({ "configcrates/app.vgo": crate(file(content)) });
-  const texts = { "configcrates/app.vgo": `edition: 1\n${crate(file(content))}` };
-  expect(refused.ok).toBe(false);
-  expect(tolerantly(refused)).toMatchObject({ policy: { crates: served(texts).policy.crates } });
-  expect(sentTo(served(texts), "web1")).toMatchObject([{ content }]);
+test.each([
+  "{% raw %}{% if a %}b{% endif %}{% endraw %}{% if tls %}c{% endif %}",
+  '{{ "{% if a %}" }}',
+  "{{{{ range x }} {{ port | plus: 1 }}",
+])("PO-140 the tag that edition 2 keeps in %s is not taken for edition 1", (content) => {
+  const text = crate(file(content));
+  expect(whyEditionNeeded(policyOf(text), policyOf(crate(file("other"))))).toBeNull();
+  expect(pulled(policyOf(text))).toMatchObject({ [path]: text });
+});
+
+describe("PO-140", () => {
+  const text = crate(when("tls == true"));
+  const lines = (crates: string): Texts => ({ "envoys.vgo": `- {match: "*", crates: [${crates}]}` });
+
+  test("all such crates are named at once, also one that no entry uses", () => {
+    const texts = { [path]: text, "configcrates/idle.vgo": text, "configcrates/plain.vgo": crate(file("x")) };
+    const refusal = whyEditionNeeded(storedUnnamed(texts), served(texts).policy);
+    expect(refusal?.message).toContain(`in ${path}, configcrates/idle.vgo. `);
+    const many = {
+      [path]: text,
+      ...Object.fromEntries(Array.from({ length: 11 }, (_, at) => [`configcrates/c${at}.vgo`, text])),
+    };
+    expect(whyEditionNeeded(storedUnnamed(many), served(many).policy)?.details).toHaveLength(12);
+    expect(refusal?.next).toMatch(/`edition: 1` to keep its meaning, or with `edition: 2`/u);
+  });
+
+  test("a renamed crate is refused, and a new one beside the old is not", () => {
+    const live = storedUnnamed({ [path]: text });
+    const other = { "configcrates/other.vgo": text };
+    expect(whyEditionNeeded(live, served({ ...other, ...lines("other") }).policy)?.message).toContain(
+      "in configcrates/other.vgo. ",
+    );
+    expect(whyEditionNeeded(live, policyOf(`edition: 1\n${text}`, other))).toBeNull();
+  });
+
+  test("a vigocli of the last release publishes in edition 1 as before, but takes no crate back to it", () => {
+    const sent = storedUnnamed({ [path]: crate(when("tls")) });
+    expect(whyEditionNeeded(storedUnnamed({ [path]: text }), sent)).toBeNull();
+    expect(whyEditionNeeded(policyOf(text), sent)?.next).toContain("upgrade vigocli");
+  });
+});
+
+test.each([
+  "# edition: 2\n\nvariables:\n  edition: 2\nresources: []\n",
+  "\uFEFF--- # a crate\r\nresources: []\r\n",
+  "  variables:\n    edition: 2\n  resources:\n  - file: /f\n    content: |\n      edition: 2\n",
+  '{\n "variables": {\n "a": "}, edition: 2,",\n "edition": 2\n }\n}',
+  "--- {variables: {edition: 2}}",
+])("PO-141 %j names no edition, and can be given one", (text) => {
+  expect([namedEdition(text), namedEdition(withFirstEdition(text))]).toEqual([undefined, 1]);
+  expect(policyOf(withFirstEdition(text)).crates).toEqual(policyOf(text).crates);
+});
+
+test.each([
+  "resources: []\nedition: 2 # today's\n",
+  '"edition" : 2\n',
+  "# a\n  edition: 2\n",
+  '{"resources":[{"file":"/\\"","content":"]"}],"edition":2}',
+  "{ # a crate\n  variables: {a: it's},\n  edition: 2,\n}",
+])("PO-140 %j names edition 2", (text) => expect(namedEdition(text)).toBe(2));
+
+test("PO-141 any other edit beside the line makes another version", () => {
+  const text = crate(when("tls"));
+  const live = storedUnnamed({ [path]: text });
+  for (const head of ["edition: 2\n", "edition: 1\n# a remark\n"])
+    expect(onlyNamesEditions(policyOf(head + text), live)).toBe(false);
+  expect(onlyNamesEditions(policyOf(`edition: 1\n${text}`), policyOf(text))).toBe(false);
+});
+
+describe("PO-142 a change of edition", () => {
+  const lines = {
+    "envoys.vgo": '- {match: web1, crates: [app], variables: {quoted: 2}}\n- {match: "*", crates: [app]}',
+  };
+  const text = (word: string): string =>
+    `${variables}resources: ${JSON.stringify([template("{{ quoted }}"), when("tls", { file: "/g", content: word })])}`;
+  const first = storedUnnamed({ [path]: text("x"), ...lines });
+  const second = (word: string): Policy => policyOf(`edition: 2\n${text(word)}`, lines);
+  const web1 = "web1" as Hostname;
+  const line = { what: "changed", of: "crate", name: "app" };
+
+  test("is one line in a preview, in either direction", () => {
+    for (const [before, after, edition] of [
+      [first, second("x"), 2],
+      [second("x"), first, 1],
+    ] as const) {
+      const texts = changedTexts(before, after);
+      expect(texts).toMatchObject([{ ...line, edition, after: texts[0]?.before }]);
+      const ofMachine = machineChanges(before, after, web1, secrecyOf([]));
+      expect(ofMachine.texts).toEqual([{ ...line, edition, before: "", after: "" }]);
+    }
+    expect(changingMachines([{ policy: first, hostnames: [web1] }], second("x")).groups).toMatchObject([
+      { changes: ["changed crate app: from edition 1 to edition 2"] },
+    ]);
+  });
+
+  test("hides no edit, and shows no mark of the edition", () => {
+    const texts = changedTexts(first, second("y"));
+    expect(texts.map(({ name }) => name)).toEqual(["app", "app: file /g"]);
+    expect(machineChanges(first, second("y"), web1, secrecyOf([])).texts).toMatchObject([line, { name: "file /g" }]);
+    const added = [changedTexts(null, second("y")), machineChanges(null, second("y"), web1, secrecyOf([]))];
+    expect(JSON.stringify([texts, added])).not.toMatch(/envoy\.edition|rendering/u);
+  });
 });
 
 test("other mistakes are refused too, and only warned of with edition 1, so that an old version publishes", () => {
@@ -91,7 +204,7 @@ test("other mistakes are refused too, and only warned of with edition 1, so that
 
 test("a key of an item is no typo of one that the item has too", () => {
   const crate = (item: string): string =>
-    `edition: 2\nresources: [{user: "{{ item.name }}", uid: "{{ item.uid | default: omit }}", each: [${item}]}]`;
+    `resources: [{user: "{{ item.name }}", uid: "{{ item.uid | default: omit }}", each: [${item}]}]`;
   expect(remarks(crate("{name: a, uid: 1500, gid: 1500}"))).toEqual([expect.stringMatching(/^warning .*key gid/u)]);
   expect(remarks(crate("{name: a, uuid: 1500}"))).toEqual([expect.stringMatching(/CONFIG_INVALID .*reads uid/u)]);
 });

@@ -28,7 +28,7 @@ function folder(crate: string, lines = everywhere): StacksReadResult {
 const fileOf = (content: string, template = true): string => JSON.stringify({ file: "/f", template, content });
 
 function stacks(variables: string, content: string, lines = everywhere): StacksReadResult {
-  return folder(`variables: {${variables}}\nresources: [${fileOf(content)}]`, lines);
+  return folder(`edition: 1\nvariables: {${variables}}\nresources: [${fileOf(content)}]`, lines);
 }
 
 const problemsOf = (read: StacksReadResult): string[] => (read.ok ? [] : read.problems.map(problemText));

@@ -6,7 +6,6 @@ import { readStacksFolder } from "../../../../src/adapters/compiler/folder.ts";
 import { problemText } from "../../../../src/adapters/yaml/problem.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 import { readFolderPolicy } from "../../../../src/programs/authoring/folder-policy.ts";
-import { writeTrialStacks } from "../../../../src/programs/trial/trial-policy.ts";
 
 const docs = join(import.meta.dirname, "../../../../docs");
 const key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB admin";
@@ -32,15 +31,4 @@ test.each(["time", "node_exporter"])("the manual shows the crate %s as it is", (
 
 test("one example can be tried without the values that another needs", () => {
   expect(readFolderPolicy("examples", docs, { crate: ["os_hardening"] }).warnings).toEqual([]);
-});
-
-test("every crate of the manual and of the trial has edition 2", () => {
-  const crates = [docs, writeTrialStacks(tempFolder())].flatMap((folder) =>
-    readdirSync(folder, { recursive: true, encoding: "utf8" })
-      .filter((path) => /\.(?:md|vgo)$/u.test(path))
-      .flatMap((path) => readFileSync(join(folder, path), "utf8").split("```"))
-      .filter((block) => /^ *resources:/mu.test(block)),
-  );
-  expect(crates.length).toBeGreaterThan(25);
-  expect(crates.filter((crate) => !/^ *edition: 2$/mu.test(crate))).toEqual([]);
 });

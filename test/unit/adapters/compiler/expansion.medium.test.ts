@@ -217,7 +217,6 @@ test.each([
   ['{user: u, uid: "{{ v }}", groups: [null, "{{ v }}"]}', "v: 1", /c.vgo:2:48 is missing/u],
   ['{command: c, run: r, each: [a], env: {A: null, B: "{{ v }}"}}', "v: 1", /c.vgo:2:54 is missing/u],
   ["{package: [2048]}", "v: 1", /c.vgo:2:24 must be a text/u],
-  ['{user: "{{ v | upcase }}"}', "v: a", /the only filter is default/u],
   ["{user: {{ v }}}", "v: a", /^s\/configcrates\/c.vgo:2:20 .* put this whole value in quotes[^\n]*$/u],
 ])("EX-103 %s with %s is refused with its places", (resource, variables, said) => {
   expect(problemsOf(`variables: {v: ""}\nresources: [${resource}]`, lineOf("web1", variables))).toMatch(said);

@@ -21,7 +21,7 @@ test.for([
   ["when: {{ s }}", "without braces"],
   ["notify: restart web", "[service nginx]"],
   ['when: ansible_os_family == "Debian"', "Did you mean envoy.family?"],
-  ['each: "{{ m | dict2items }}"', "no filter but default"],
+  ['each: "{{ m | dict2items }}"', "`each` takes a map as it is"],
 ] as const)("the field %s", ([field, advice]) => expect(ofField(field)).toMatch(advice));
 
 test.for([
@@ -52,17 +52,10 @@ test.for([
 ] as const)("the template %s", ([text, advice]) => expect(ofTemplate(text)).toContain(advice));
 
 test("a fact elsewhere in a template does not hide a missing key", () => {
-  expect(ofTemplate("{{ envoy.memory_mb | times: 2 }} {{ m.b }}")).toMatch(/^warning .*m\.b has no value/u);
+  expect(ofTemplate("{{ envoy.memory_mb | times: 2 }} {{ m.b }}")).toMatch(/CONFIG_INVALID .*m\.b has no value/u);
   for (const condition of ["envoy.release == 13", "envoy.memory_mb > 1"])
-    expect(ofTemplate(`{% if ${condition} %}{{ m.b }}{% endif %}`)).toMatch(/^warning .*m\.b has no value/u);
+    expect(ofTemplate(`{% if ${condition} %}{{ m.b }}{% endif %}`)).toMatch(/m\.b has no value/u);
   expect(ofTemplate("{{ m[envoy.hostname] }}")).toBe("");
-});
-
-test("a filter in the value of a variable is refused, unless it is written for another program", () => {
-  const ofValue = (value: string): string => told(`variables: {b: x, a: "${value}"}`);
-  for (const value of ["{{ b | upper }}", "{{ b | default('y') }}"])
-    expect(ofValue(value)).toMatch(/CONFIG_INVALID .*stays as text/u);
-  for (const value of ["{{ .Name | upper }}", "{{{{ b | upper }}", "{{ b }} | tee"]) expect(ofValue(value)).toBe("");
 });
 
 test("a line that begins with the signs of a regular expression passes", () => {

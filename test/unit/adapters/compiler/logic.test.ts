@@ -17,8 +17,7 @@ import { leftOutOf } from "../../../../src/core/policy/conditions/left-out.ts";
 import { assertionsOn, withCrateNamed } from "../../../../src/core/fleet-model/failed-assertion.ts";
 
 const rocky = { system: "rocky", family: "redhat", release: "8.10", major: "8" };
-const first = (crate: object): Texts => ({ "configcrates/app.vgo": JSON.stringify(crate, null, 1) });
-const second = (crate: object): Texts => first({ edition: 2, ...crate });
+const app = (crate: object): Texts => ({ "configcrates/app.vgo": JSON.stringify(crate, null, 1) });
 const said = (texts: Texts): string => remarksOn(texts).join("\n");
 
 function applied(texts: Texts, facts: Partial<Facts> = {}, hostname = "web1"): readonly Resource[] {
@@ -53,7 +52,7 @@ test.each([
     { file: "/c", content, template: true },
     { file: "/d", content: "{{ x }}", template: true },
   ];
-  const texts = second({ variables: { ...variables, x: content }, resources });
+  const texts = app({ variables: { ...variables, x: content }, resources });
   expect(await contents(texts, rocky)).toEqual(Array(4).fill(wanted));
 });
 
@@ -79,14 +78,14 @@ test.each([
     { file: "/b", content },
     { file: "/c", content, template: true },
   ];
-  const texts = second({ variables, resources });
+  const texts = app({ variables, resources });
   expect(await contents(texts, rocky)).toEqual(Array(3).fill(String(holds)));
   expect(served(texts).levelFor("web1" as Hostname)).toBe(6);
 });
 
 test("a computed value follows the variables of each line and layer", async () => {
   const texts = {
-    ...second({
+    ...app({
       resources: [
         { file: "/a", content: "{{ loud }}", when: "prod" },
         { file: "/b", content: "{{ loud }}", mode: "{{ prod | ternary: '0600', omit }}" },
@@ -101,7 +100,7 @@ test("a computed value follows the variables of each line and layer", async () =
 });
 
 test("FA-106 a machine is sent every case of a look-up by a fact, and picks its own with its relations", () => {
-  const texts = second({
+  const texts = app({
     variables: {
       systems: {
         debian: { packages: ["apache2", "ssl-cert"], name: "apache2" },
@@ -130,7 +129,7 @@ test("FA-106 a machine is sent every case of a look-up by a fact, and picks its 
 });
 
 test("a look-up within one entry of a map concerns only the machines that pick this entry", async () => {
-  const texts = second({
+  const texts = app({
     variables: {
       versions: { debian: { "12": "8.2" } },
       version: "{{ versions[envoy.system][envoy.major] }}",
@@ -146,7 +145,7 @@ test("a look-up within one entry of a map concerns only the machines that pick t
 });
 
 test("a default or a condition spares the machines that a map has no key for", () => {
-  const texts = second({
+  const texts = app({
     variables: { names: { debian: "a" }, by_release: { "8": "c", "8.10": "d" } },
     resources: [
       { package: "{{ names[envoy.family] }}", when: "envoy.family == 'debian'" },
@@ -160,7 +159,7 @@ test("a default or a condition spares the machines that a map has no key for", (
 });
 
 test("a variable that is omitted leaves its field out, and is empty in a template", async () => {
-  const texts = second({
+  const texts = app({
     variables: { x: "{{ y | default: omit }}" },
     resources: [{ file: "/a", owner: "{{ x }}", template: true, content: "{{ x }}" }],
   });
@@ -170,21 +169,21 @@ test("a variable that is omitted leaves its field out, and is empty in a templat
 
 test.each(["{{ 1 == 2 }}\n", "{% if 1 == 2 %} yes {% else %} no {% endif %}", "{% if 1 == 2 %}a{% endif %}\n"])(
   "the variable %j is false despite its blanks",
-  (x) => expect(applied(second({ variables: { x }, resources: [{ directory: "/a", when: "x" }] }))).toEqual([]),
+  (x) => expect(applied(app({ variables: { x }, resources: [{ directory: "/a", when: "x" }] }))).toEqual([]),
 );
 
 test("SC-1 what a filter makes of a secret is a secret", () => {
   const secrets = { pw: "{% if hunter2 %}" };
   const encoded = Buffer.from(`me:${secrets.pw}`).toString("base64");
   const content = "{{ pw | prepend: 'me:' | base64_encode }}";
-  const texts = second({ secrets, resources: [{ file: "/a", content }] });
+  const texts = app({ secrets, resources: [{ file: "/a", content }] });
   const { policy } = served(texts);
   expect(said(texts)).toBe("");
   expect(applied(texts)).toMatchObject([{ content: encoded, secrets: [encoded] }]);
   expect(JSON.stringify(policy.crates[0]?.resources)).not.toContain(encoded);
   expect(secrecyOf([policy]).mask(`${encoded} ${secrets.pw}`)).toBe("(secret) (secret)");
   for (const run of [content, "{{ pw | split: '' | join }}", "{{ pw[0] }}", "{{ pw > 'a' }}", "{{ pw | size }}"])
-    expect(said(second({ secrets, resources: [{ command: "c", run }] }))).toMatch(/CONFIG_INVALID.*secret/u);
+    expect(said(app({ secrets, resources: [{ command: "c", run }] }))).toMatch(/CONFIG_INVALID.*secret/u);
 });
 
 test.each([
@@ -198,17 +197,17 @@ test.each([
   ["a {{ list | reverse }}", "cannot be printed"],
   ["{% for n in (1..70) %}{% if envoy.processors == n %}{{ n }}{% endif %}{% endfor %}", "more than 64 cases"],
 ])("%s is refused with a remedy", (content, remedy) => {
-  expect(said(second({ variables, resources: [{ file: "/a", content }] }))).toContain(remedy);
+  expect(said(app({ variables, resources: [{ file: "/a", content }] }))).toContain(remedy);
 });
 
 test.each([1, 2])("the braces of other programs are text in edition %i", async (edition) => {
   const x = ["{{.Name}} {{ $labels.job }} %{%d}t $", "{x%}"].join("");
-  const texts = first({ edition, variables: { x }, resources: [{ file: "/a", content: "{{ x }}" }] });
+  const texts = app({ edition, variables: { x }, resources: [{ file: "/a", content: "{{ x }}" }] });
   expect([said(texts), ...(await contents(texts))]).toEqual(["", x]);
 });
 
 test("an assertion stops the publish for its line, and leaves no trace where it holds", () => {
-  const crate = first({
+  const crate = app({
     variables: { port: 80 },
     assert: [{ that: "port < 1024", message: "Port {{ port }} is too high." }],
     resources: [{ directory: "/{{ item }}", each: ["{{ port }}"] }],
@@ -226,7 +225,7 @@ test("an assertion stops the publish for its line, and leaves no trace where it 
 });
 
 test("an assertion on facts stops the machines that break it", () => {
-  const texts = first({ assert: [{ that: "envoy.system == 'debian'", message: "Not for {{ envoy.system }}." }] });
+  const texts = app({ assert: [{ that: "envoy.system == 'debian'", message: "Not for {{ envoy.system }}." }] });
   expect(applied(texts)).toEqual([]);
   expect(served(texts).level).toBe(6);
   expect(() => applied(texts, rocky)).toThrow("Not for rocky.");
@@ -243,12 +242,12 @@ test.each<[object, object, RegExp]>([
   [{ x: "a" }, { directory: "/a", when: "x." }, /CONFIG_INVALID .*take the dot out/u],
   [{ x: { a: 1 } }, { directory: "/a", when: "x.size > 0" }, /CONFIG_INVALID .*no key size/u],
 ])("%j with %j gives %s", (own, resource, remark) => {
-  expect(remarksOn(second({ variables: own, resources: [resource] }))).toEqual([expect.stringMatching(remark)]);
+  expect(remarksOn(app({ variables: own, resources: [resource] }))).toEqual([expect.stringMatching(remark)]);
 });
 
 test("a value that misses its crate is refused", () => {
   const texts = {
-    ...first({ requires: ["web"], variables: { port: 1 } }),
+    ...app({ requires: ["web"], variables: { port: 1 } }),
     "configcrates/web.vgo": '{variables: {port: 2}, resources: [{directory: "/{{ port }}"}]}',
     "variables/all.vgo": "prot: 3",
   };
@@ -275,7 +274,7 @@ test("2,000 sites and a deep map feed a template, at level 6", async () => {
   const sites = Array.from({ length: 2_000 }, (_, at) => ({ name: `${at}`.padEnd(200, "x") }));
   const content = `{% for s in sites %}{{ s.name }}{% endfor %}{{ deep${".a".repeat(20)} }}`;
   const texts = {
-    ...first({ variables: { sites }, resources: [{ file: "/a", template: true, content, when: "sites" }] }),
+    ...app({ edition: 1, variables: { sites }, resources: [{ file: "/a", template: true, content, when: "sites" }] }),
     "variables/all.vgo": `deep: ${"{a: ".repeat(20)}1${"}".repeat(20)}`,
   };
   expect((await contents(texts))[0]).toHaveLength(400_001);
@@ -290,7 +289,7 @@ test.each([
   ["{% assign rest = wipe | remove: 'false' %}{{ rest == '' }}", "true"],
   ["{{ port | json }}", '"80"'],
 ])("%s is the same at the publish as on the machine", async (content, wanted) => {
-  const texts = second({
+  const texts = app({
     variables: { names: [{ debian: "a", redhat: "c" }, { debian: "b" }], port: "80" },
     secrets: { wipe: "false" },
     resources: [
@@ -303,7 +302,7 @@ test.each([
 
 test("layers that differ only in quotes keep them", async () => {
   const texts = {
-    ...second({ resources: [{ file: "/a", content: "{{ n | json }}" }] }),
+    ...app({ resources: [{ file: "/a", content: "{{ n | json }}" }] }),
     "envoys.vgo": '[{match: "{s}", crates: [app]}, {layer: s=a, variables: {n: "5"}}, {layer: s=b, variables: {n: 5}}]',
   };
   expect(await contents(texts, {}, "a")).toEqual(['"5"']);
@@ -312,14 +311,14 @@ test("layers that differ only in quotes keep them", async () => {
 
 test("a key that is missing in its message does not turn an assertion round", () => {
   const assert = [{ that: "envoy.major > 8", message: "Too old for {{ names[envoy.family] }}." }];
-  const texts = second({ variables: { names: { debian: "a" } }, assert, resources: [{ directory: "/a" }] });
+  const texts = app({ variables: { names: { debian: "a" } }, assert, resources: [{ directory: "/a" }] });
   expect(applied(texts, { ...rocky, major: "9" })).toHaveLength(1);
   expect(() => applied(texts, rocky)).toThrow("Nothing was applied");
 });
 
 test("a look-up may stand beside a condition on a path", () => {
   const when = 'exists("/srv")';
-  const texts = second({
+  const texts = app({
     variables: { names: { debian: "a" } },
     resources: [{ directory: "/{{ names[envoy.family] }}", when }],
   });
@@ -333,21 +332,21 @@ test("logic that runs out of time is the last that is worked out", () => {
   const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 6_000));
   onTestFinished(() => clock.mockRestore());
   const resources = ["/a", "/b"].map((file) => ({ file, content: "{{ 1 | plus: 1 }}" }));
-  expect(remarksOn(second({ resources }))).toEqual([expect.stringContaining("more than 5 seconds")]);
+  expect(remarksOn(app({ resources }))).toEqual([expect.stringContaining("more than 5 seconds")]);
 });
 
 test("problems and explanations name a filtered secret as its author does", () => {
   const content = "{{ token | upcase }}";
   const crate = { secrets: { token: "hunter2" }, resources: [{ file: "/a", content }] };
-  expect(said(second({ ...crate, assert: [{ that: "envoy.major > 8", message: content }] }))).toMatch(
+  expect(said(app({ ...crate, assert: [{ that: "envoy.major > 8", message: content }] }))).toMatch(
     /Runs would show.*\{\{ token \}\}/u,
   );
-  expect(explain(served(second(crate)), "web1" as Hostname).crates).toMatchObject([{ variables: [{ name: "token" }] }]);
+  expect(explain(served(app(crate)), "web1" as Hostname).crates).toMatchObject([{ variables: [{ name: "token" }] }]);
 });
 
 const half = "{{ envoy.processors | divided_by: 2 }}";
 const templated = (own: object, content: string): Texts =>
-  second({ variables: own, resources: [{ file: "/a", template: true, content }] });
+  app({ variables: own, resources: [{ file: "/a", template: true, content }] });
 
 test.each<[object, string, string]>([
   [{ x: half }, "{{ x | json }} {{ x | plus: 1 }}", "1 2"],
@@ -389,7 +388,7 @@ test.each<[object, string, string]>([
 test("a map may have more hostnames than fit into a condition", async () => {
   const host = (at: number): string => `${"web".repeat(20)}${at}.example.com`;
   const ids = Object.fromEntries(Array.from({ length: 12 }, (_, at) => [host(at), at]));
-  const texts = second({ variables: { ids }, resources: [{ file: "/a", content: "{{ ids[envoy.hostname] }}" }] });
+  const texts = app({ variables: { ids }, resources: [{ file: "/a", content: "{{ ids[envoy.hostname] }}" }] });
   expect(await contents(texts, {}, host(11))).toEqual(["11"]);
   expect(() => applied(texts)).toThrow("ids has no key web1");
 });
@@ -406,7 +405,7 @@ test.each([
     { file: "/b", content: "{{ x }}", when: "tested" },
     { file: "/c", content, template: true },
   ];
-  const remarks = said(second({ variables: { ...variables, x: content, tested: content }, resources }));
+  const remarks = said(app({ variables: { ...variables, x: content, tested: content }, resources }));
   expect(remarks.match(/app.vgo:\d+.*INVALID .*never one of their values/gmu) ?? []).toHaveLength(count);
 });
 
@@ -418,7 +417,7 @@ test.each([
   [{ line: "\\1\\\\n", backrefs: true }, /^$/u],
   [{ line: "PS1='\\n'" }, /^$/u],
 ])("the escapes of %j give %s", (fields, remark) => {
-  expect(said(second({ resources: [{ ...fields, in: "/a", regexp: "^(a):" }] }))).toMatch(remark);
+  expect(said(app({ resources: [{ ...fields, in: "/a", regexp: "^(a):" }] }))).toMatch(remark);
 });
 
 test.each([
@@ -441,7 +440,7 @@ test.each([
   [{ file: "/a", content: "a\\nb", template: false }, /^$/u],
   [{ file: "/a", content: '["a\\"\\nb"]' }, /^$/u],
 ])("without a regexp, %j gives %s", (resource, remark) => {
-  expect(said(second({ resources: [resource] }))).toMatch(remark);
+  expect(said(app({ resources: [resource] }))).toMatch(remark);
 });
 
 test.each([
@@ -460,7 +459,6 @@ test.each([
 test("a catalog alone tells the cases of other machines, and its policy tells the crate of a missing key", () => {
   const crate = (names: object, more: object[]): string =>
     JSON.stringify({
-      edition: 2,
       variables: { names },
       resources: [{ package: "{{ names[envoy.family] }}" }, ...more],
     });

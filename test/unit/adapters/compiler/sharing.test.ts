@@ -40,7 +40,7 @@ resources: [{file: /app, content: "{{ user }} {{ url }} {{ port }}"}]`,
     const root = tempFolder();
     await applyIn(root, sentTo(live, "db1"));
     expect(readFileSync(join(root, "limits"), "utf8")).toBe('{"files":"3"}');
-    expect(live.level).toBe(5);
+    expect(live.level).toBe(6);
     expect(live.levelFor(web)).toBe(1);
   });
 

@@ -184,6 +184,7 @@ test("what leads nowhere, is there twice, waits for itself or has no value is to
     '  - {file: /etc/a, content: "{{ nme }} {{ Bad }}", depends_on: [file /etc/bb]}',
     "  - {file: /etc/b, content: b}",
     "variables: {name: x}",
+    "edition: 1",
   ];
   const b = "resources:\n  - {file: /etc/a, content: other}\n";
   expect(problemsOf({ envoys, a: a.join("\n"), b })).toEqual([

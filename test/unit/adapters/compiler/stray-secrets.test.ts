@@ -7,8 +7,7 @@ import { readFolderPolicy } from "../../../../src/programs/authoring/folder-poli
 import { remarksOnResources, sentTo, served } from "../../../support/stacks-texts.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
-const head = `edition: 2
-secrets: {pw: for-the-database, key1: first-of-the-keys, key2: second-of-the-keys, none: ""}
+const head = `secrets: {pw: for-the-database, key1: first-of-the-keys, key2: second-of-the-keys, none: ""}
 variables:
   primary: db1.example.com
   is_db: false

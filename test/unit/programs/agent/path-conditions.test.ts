@@ -92,7 +92,7 @@ test.for([
 });
 
 test("it works in edition 2, but not in an assertion", async () => {
-  const second = (rest: string) => catalogOf("", "", { "configcrates/a.vgo": `edition: 2\n${rest}` });
+  const second = (rest: string) => catalogOf("", "", { "configcrates/a.vgo": rest });
   const catalog = second(
     `resources: [{file: "/{{ item | upcase }}", content: x, each: [a, b], when: 'exists("/{{ item }}")'}]`,
   );

@@ -23,7 +23,7 @@ import { CrateMachine, keeping, reverting } from "../../../support/crate-machine
 import { remarksOn, served } from "../../../support/stacks-texts.ts";
 
 const key = String(generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" }));
-const textsOf = (resources: string, head = "edition: 2"): Record<string, string> => ({
+const textsOf = (resources: string, head = ""): Record<string, string> => ({
   "configcrates/app.vgo": `${head}\nsecrets: {pw: horse-battery}\nresources: [${resources}]\n`,
 });
 
@@ -124,7 +124,7 @@ describe("an unknown fact", () => {
   const lost = { values: envoyValues("web1", facts) };
   const variables =
     'variables: {at: "{{ envoy.address }}", db: {host: "{{ envoy.address }}:5", port: 5}, names: {unknown: none}}';
-  const head = `edition: 2\n${variables}`;
+  const head = variables;
   const template = (text: string): string => `{file: /f, template: true, content: '${text}'}`;
 
   test.each([

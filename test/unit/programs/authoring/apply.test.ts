@@ -84,7 +84,7 @@ test.each(["token | downcase", "real | append: token | downcase", "alias"])(
     const root = tempFolder();
     writeFileSync(join(root, "a"), "real");
     const resources = [{ file: "/a", content: `{{ ${text} }}` }];
-    const crate = { edition: 2, variables: { alias: "{{ token }}" }, secrets: { real: "hunter2" }, resources };
+    const crate = { variables: { alias: "{{ token }}" }, secrets: { real: "hunter2" }, resources };
     const folder = policyFolder([], { "configcrates/app.vgo": JSON.stringify(crate) });
     expect((await apply(folder, root)).out).toContain("STAND_IN_UNSAFE");
   },
@@ -209,7 +209,7 @@ test("a dry run skips only what was written, and a missing key is named with its
     { directory: "/off-{{ names[envoy.family] }}", when: "wanted" },
     { directory: "/own", when: 'envoy.family == "redhat"' },
   ];
-  const crate = { edition: 2, variables: { names: { debian: "a", redhat: "b" }, wanted: false }, resources };
+  const crate = { variables: { names: { debian: "a", redhat: "b" }, wanted: false }, resources };
   const folder = policyFolder([], { "configcrates/app.vgo": JSON.stringify(crate) });
   const { out } = await apply(folder, tempFolder(), { dryRun: true, fact: ["system=debian"] });
   expect(out.match(/(?<=^skipped +directory )[\w/-]+|\d skipped/gmu)).toEqual(["/off-a", "/own", "2 skipped"]);

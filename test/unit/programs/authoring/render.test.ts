@@ -97,7 +97,7 @@ test("a comparison finds the machines that a new order of lines moves, and a new
 });
 
 test("an assertion that would stop a machine is a difference", async () => {
-  const crate = { edition: 2, assert: [{ that: "envoy.major > 12", message: "Too old." }], resources: [file("x")] };
+  const crate = { assert: [{ that: "envoy.major > 12", message: "Too old." }], resources: [file("x")] };
   const folder = policyFolder([], { "configcrates/app.vgo": JSON.stringify(crate) });
   const { out, err } = await render(folder, `--against ${policyFolder([file("x")])}`);
   expect(out, err).toMatch(/changed run\n\+ +ASSERTION_FAILED/u);

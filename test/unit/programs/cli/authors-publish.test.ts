@@ -12,6 +12,7 @@ import { readOwnStacks } from "../../../../src/programs/cli/authors/live.ts";
 import { anna, bob, eve, firstList, listOf, policySaying, released, spare } from "../../../support/authors.ts";
 import { json, runAt, west } from "../../../support/cli-world.ts";
 import { haltedRollout } from "../../../support/sample-rollout.ts";
+import { storedUnnamed } from "../../../support/stacks-texts.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
 interface Bolt {
@@ -62,6 +63,30 @@ test.each([
   const line = `${command} --stacks ${stacks}`;
   expect(await dryRun(line, { live })).toContain(otherwise);
   expect(await dryRun(line, { live, history: { isDisputed: true } })).toContain(goesOn);
+});
+
+test("PO-140 PO-141 vigocli signs no change of edition that the folder does not name, whatever the bolt says", async () => {
+  const texts = {
+    "envoys.vgo": '- {match: "*", crates: [a]}',
+    "configcrates/a.vgo": "resources: [{file: /motd, content: hello, when: envoy.reboot_due}]",
+  };
+  const policy = storedUnnamed(texts);
+  const live = released(1, { policy });
+  const stacks = tempFolder();
+  mkdirSync(join(stacks, "configcrates"));
+  writeFileSync(join(stacks, "envoys.vgo"), texts["envoys.vgo"]);
+  const withHead = (head: string, command: string, bolt: Bolt = { live }): Promise<string> => {
+    writeFileSync(join(stacks, "configcrates/a.vgo"), head + texts["configcrates/a.vgo"]);
+    return dryRun(`${command} --stacks ${stacks}`, bolt);
+  };
+  for (const command of ["config publish --force", "config propose"])
+    expect(await withHead("", command)).toContain("EDITION_NEEDED");
+  expect(await withHead("edition: 1\n", "config publish")).toContain("would publish nothing");
+  expect(await withHead("edition: 2\n", "config publish")).toContain("a: from edition 1 to edition 2");
+  // A co-signer compares a version with their own folder.
+  const earlier = { live: released(2), other: live };
+  expect(await withHead("edition: 1\n", "config rollback 11", earlier)).toContain("stacks/ says the same");
+  expect(await withHead("", "config rollback 11", earlier)).toContain("stacks/ says something else");
 });
 
 test("a signed rollback withdraws a version that has not reached the bolt", async () => {

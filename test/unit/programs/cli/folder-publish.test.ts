@@ -18,6 +18,7 @@ import type { Session } from "../../../../src/programs/cli/session.ts";
 import { checkIn } from "../../../support/harness-agents.ts";
 import { HarnessApi } from "../../../support/harness-api.ts";
 import { Harness } from "../../../support/harness.ts";
+import { served, storedUnnamed } from "../../../support/stacks-texts.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
 function folderWith(files: Readonly<Record<string, string>>): string {
@@ -151,4 +152,35 @@ test("TR-111 files go side by side only as far as the line allows", async () => 
   // A server wants a least rate of each request.
   expect(Math.max(...(await uploadTimesMs(8_000)))).toBeLessThan(35_000);
   expect(await uploadTimesMs(1_000_000)).toHaveLength(5);
+});
+
+test.each(["standalone", "spanner"])("PO-140 PO-141 %s: a folder of edition 1 has to name an edition", async (mode) => {
+  const harness = mode === "spanner" ? new Harness("east") : new Harness();
+  const api = new HarnessApi(harness, harness.bolt("east", mode === "spanner" ? {} : { mode: "standalone" }));
+  api.remotePublish = true;
+  const text = "variables: {tls: yes}\nresources: [{file: /f, content: a, when: tls == true}]\n";
+  const files = (head: string) => ({ "envoys.vgo": '- {match: "*", crates: [a]}', "configcrates/a.vgo": head + text });
+  const run = async (line: string): Promise<string> => {
+    const { out, err } = await api.cli(line);
+    return out + err;
+  };
+  const publish = (head: string, options = "--yes"): Promise<string> =>
+    run(`config publish ${options} --stacks ${folderWith(files(head))}`);
+  api.stacks = encodePolicy(storedUnnamed(files("")));
+  await run("config publish --yes");
+
+  const refusal = /EDITION_NEEDED.*configcrates\/a\.vgo.*`edition: 1`.*`edition: 2`/su;
+  for (const options of ["--yes", "--dry-run", "--yes --force --now --leave-behind"])
+    expect(await publish("", options)).toMatch(refusal);
+  api.stacks = encodePolicy(served(files("")).policy);
+  expect(await run("config publish --yes")).toMatch(refusal);
+  expect(JSON.parse(await publish("edition: 1\n", "--yes -o json"))).toMatchObject({ version: 1, isNew: false });
+
+  const line = /changed crate +a: from edition 1 to edition 2\n/u;
+  expect(await publish("edition: 2\n", "--dry-run")).toMatch(line);
+  expect(await publish("edition: 2\n")).toMatch(line);
+  expect(await run("config diff 2")).toMatch(line);
+  expect(JSON.parse(await publish("", "--yes -o json"))).toMatchObject({ version: 3, changes: [] });
+  expect(await run("config rollback 1 --yes")).toContain("from edition 2 to edition 1");
+  expect(await publish("", "--yes --force")).toMatch(refusal);
 });

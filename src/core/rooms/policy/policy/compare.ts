@@ -132,11 +132,12 @@ function* findChanges(comparison: Comparison, live: Policy | null): Sliced<Found
   const bytesOf = new Map(comparison.read.map(({ digest, bytes }) => [digest, bytes]));
   const contentOf = (side: string): string => side && fileText(side, bytesOf.get(digestIn(side)) ?? null);
   return done({
-    changes: texts.map(({ what, of, name, isDefault }) => ({
+    changes: texts.map(({ what, of, name, isDefault, edition }) => ({
       what,
       of,
       name,
       ...(isDefault === true && { isDefault }),
+      ...(edition && { edition }),
     })),
     more: Math.max(0, all.length - changesMax),
     texts: texts.map((one) =>

@@ -22,6 +22,7 @@ import { memoized } from "../../../kernel/collections.ts";
 import type { BoltId, RowId } from "../../../kernel/id.ts";
 import { done, refused, type Outcome, type Refusal } from "../../../kernel/refusal.ts";
 import { policyLevel } from "../../../policy/codec.ts";
+import { onlyNamesEditions, whyEditionNeeded } from "../../../policy/edition-change.ts";
 import { mayLeave } from "../../../policy/leaving.ts";
 import { policyDigest, type PolicyImage } from "../../../policy/live.ts";
 import { policyLimits, type Policy } from "../../../policy/policy.ts";
@@ -145,17 +146,24 @@ export function publish(
   const validated = validate(room, tree, bytes, world);
   if (!validated.ok) return refuse(call, validated.refusal, ctx);
   const history = historyOf(world, room.standaloneHistory);
-  const refusal =
+  const live = world.policy;
+  const barred =
     whyNotItsTurn(room, request, world) ??
-    whyNotSigned(room.authors, validated.value, request, acceptedOf(world, history)) ??
-    whyNotAsMeant(room, tree, request, world);
+    whyNotSigned(room.authors, validated.value, request, acceptedOf(world, history));
+  if (barred !== null) return refuse(call, barred, ctx);
+  const isOfFolder = request.rollback === undefined && request.sent === undefined;
+  // A folder that has only gained lines `edition: 1` is the live version still. An author's vigocli sees to that itself.
+  if (isOfFolder && live !== null && onlyNamesEditions(validated.value, live.policy))
+    return publish(room, call, { ...request, bytes: live.bytes() }, ctx, readers, stored);
+  const refusal =
+    whyNotAsMeant(room, tree, request, world) ??
+    (request.rollback === undefined ? whyEditionNeeded(live?.policy ?? null, validated.value) : null);
   if (refusal !== null) return refuse(call, refusal, ctx);
   if (needsWithdrawnCheck(room, tree, request, world)) return startWithdrawnCheck(room, call, tree, request, ctx);
   // A dry run shows an outdated folder in its preview. If it gets no preview, it names the cause that the order would.
   const whyOutdated = (): Refusal | null => whyFolderOutdated(room, tree, request, world);
   const outdated = dryRun ? null : whyOutdated();
   if (outdated !== null) return refuse(call, outdated, ctx);
-  const live = world.policy;
   // If machines may lose resources, the answer says how many do. That takes a census: a list of all machines.
   const isCounted = live !== null && (request.census !== undefined || mayLeave(live.policy, validated.value));
   const newest = acceptedOf(world, history).at(-1);

@@ -7,8 +7,7 @@ import { needsPackageManager } from "../../../../../../src/core/policy/kinds/nee
 import { playLines } from "../../../../../support/play-lines.ts";
 import { askSim, threeBolts } from "../../../../../support/sim-fleet.ts";
 
-const crate = `edition: 2
-variables: {homes: {debian: a, alpine: b}}
+const crate = `variables: {homes: {debian: a, alpine: b}}
 assert: [{that: envoy.system != "rocky", message: "Not for {{ envoy.release }}."}]
 resources:
   - directory: "/{{ homes[envoy.family] }}"
