@@ -49,7 +49,7 @@ test("PO-140 PO-141 a crate without an edition keeps its meaning over the upgrad
   for (const build of [before, programs]) expect(run(build, "config publish --yes")).toMatch(refusal);
   run(programs, "config pull");
   expect(readFileSync(join(stacks, "configcrates/web.vgo"), "utf8")).toBe(`edition: 1\n${crate}`);
-  expect(JSON.parse(run(programs, "config publish --yes -o json"))).toMatchObject({ version: 1, isNew: false });
+  expect(run(programs, "config publish --yes -o json")).toMatch(/"version": 1,.*"isNew": false/su);
 
   write("edition: 2\n");
   const preview = run(programs, "config publish --dry-run");
@@ -57,13 +57,4 @@ test("PO-140 PO-141 a crate without an edition keeps its meaning over the upgrad
   expect(preview).not.toMatch(/\/says|envoy\.edition/u);
   run(before, "config publish --yes");
   await expect.poll(() => said(machine)).toBe("tls");
-  console.log(
-    preview,
-    run(programs, "config diff 2"),
-    run(programs, `config diff 2 --envoy ${machine.hostname}`),
-    run(before, "config diff 2"),
-    run(programs, "config history"),
-    run(programs, "config rollback 1 --yes"),
-    (write(""), run(programs, "config publish --force --yes")),
-  );
 });

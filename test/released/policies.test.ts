@@ -88,7 +88,7 @@ function servedBy(build: typeof today, bytes: Uint8Array): object {
   return { digest: sha256Hex(bytes), level: build.policyLevel(policy), catalogs };
 }
 
-test("SK-110 the last release makes the same catalogs of strict crates, and its agent ignores their mark", async () => {
+test("SK-110 the last release makes the same catalogs of strict crates, and its agent follows their mark", async () => {
   const live = served({
     "envoys.vgo": '- {match: "web*", crates: [a, b], variables: {names: [y, z]}}\n- {match: "*", crates: [b, a]}',
     "configcrates/a.vgo": 'resources: [{command: a, run: "true", unless: no-probe disk}]',
@@ -104,8 +104,8 @@ test("SK-110 the last release makes the same catalogs of strict crates, and its 
     const options = { ...alone, root: tempFolder(), values, refreshes: refreshesInMemory() };
     return (await build.apply(readOrThrow(build.decodeCatalog(bytes)), options)).counts;
   };
-  expect(await countsBy(released)).toEqual({ ok: 1, changed: 3, failed: 0, skipped: 0 });
-  expect(await countsBy(today)).toEqual({ ok: 0, changed: 0, failed: 3, skipped: 0 });
+  for (const build of [released, today])
+    expect(await countsBy(build)).toEqual({ ok: 0, changed: 0, failed: 3, skipped: 0 });
 });
 
 test.each(commits)("SK-2 the policies of %s keep their bytes, levels and catalogs", (commit) => {

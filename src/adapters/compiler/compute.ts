@@ -1,5 +1,5 @@
 /** Evaluates the Liquid logic in one field or variable (logic.ts), with the values of one line of envoys.vgo. */
-import { envoyVariables, fillAll } from "../../core/policy/fill.ts";
+import { envoyVariables, fillAll, unescapeBraces } from "../../core/policy/fill.ts";
 import { jinjaAdvice } from "../template/jinja-advice.ts";
 import { restOfTag, TemplateFault, tooSlow } from "../template/template.ts";
 import type { Complaint } from "../yaml/problem.ts";
@@ -89,6 +89,6 @@ function isOnlyPickedFrom(variable: string, text: string): boolean {
 
 export function logicComplaint(text: string, fault: TemplateFault): Complaint {
   const advice = jinjaAdvice(fault, restOfTag(text, fault.place)) ?? "";
-  const message = `This cannot be worked out: ${withPlaceholders(fault.message)}. ${advice}`.trimEnd();
+  const message = `This cannot be worked out: ${unescapeBraces(withPlaceholders(fault.message))}. ${advice}`.trimEnd();
   return { message, value: text.split("\n")[fault.place.line - 1] ?? text };
 }

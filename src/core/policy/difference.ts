@@ -2,7 +2,7 @@
 import { append, memoized, sameTexts } from "../kernel/collections.ts";
 import { atOnce, eachInSlices, memoizedInSlices, type Sliced } from "../kernel/slices.ts";
 import { encodeCatalog } from "./codec.ts";
-import { changedEditions } from "./edition-change.ts";
+import { changedEditions, editionsInSlices } from "./edition-change.ts";
 import { withoutEdition, type Edition } from "./edition.ts";
 import { listedResources, type ListedResource } from "./expansion.ts";
 import { catalogFingerprint } from "./live.ts";
@@ -45,6 +45,7 @@ export function allChanges(before: Policy | null, after: Policy): readonly Polic
 /** The result is kept, so the functions of this file take no time for these two policies afterwards. */
 export const allChangesInSlices: (before: Policy | null, after: Policy) => Sliced<readonly PolicyChange[]> =
   memoizedInSlices(function* (before, after) {
+    for (const policy of before === null ? [] : [before, after]) yield* editionsInSlices(null, policy);
     const editions = changedEditions(before, after);
     const renderings = yield* changesOf(
       "rendering",

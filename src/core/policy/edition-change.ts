@@ -8,6 +8,7 @@ import { required } from "../kernel/assert.ts";
 import { equalBytes } from "../kernel/bytes.ts";
 import { memoized } from "../kernel/collections.ts";
 import type { Refusal } from "../kernel/refusal.ts";
+import { atOnce, memoizedInSlices, type Sliced } from "../kernel/slices.ts";
 import { textsOf } from "../kernel/text.ts";
 import { encodePolicy } from "./codec.ts";
 import { addsOnlyEditions, namedEdition, withFirstEdition } from "./edition-lines.ts";
@@ -32,27 +33,33 @@ interface Compiled {
   readonly edition: Edition | undefined;
 }
 
-const compiledIn = memoized((policy: Policy): ReadonlyMap<string, Compiled> => {
-  const texts = new Map(policy.sources.map(({ path, text }) => [path, text]));
-  return new Map(
-    policy.crates.map((crate) => {
+/** The result is kept, so the other functions of this file take little time for this policy afterwards. */
+export const editionsInSlices: (none: null, policy: Policy) => Sliced<ReadonlyMap<string, Compiled>> = memoizedInSlices(
+  function* (_none, policy) {
+    const texts = new Map(policy.sources.map(({ path, text }) => [path, text]));
+    const all = new Map<string, Compiled>();
+    for (const crate of policy.crates) {
       const path = `${cratesFolder}/${crate.name}.vgo`;
       const text = texts.get(path);
       const named = namedEdition(text ?? "");
       const marked = crate.resources.values().map(editionOfResource).find(Boolean);
       const shown = marked ?? (named !== 2 && leavesTags(policy, crate, text ?? "") ? 1 : undefined);
-      const edition = shown ?? named;
-      return [crate.name, { crate, path, isUnnamed: text !== undefined && named === undefined, shown, edition }];
-    }),
-  );
-});
+      const isUnnamed = text !== undefined && named === undefined;
+      all.set(crate.name, { crate, path, isUnnamed, shown, edition: shown ?? named });
+      yield;
+    }
+    return all;
+  },
+);
+
+const compiledIn = memoized((policy: Policy) => atOnce(editionsInSlices(null, policy)));
 
 /** A tag of Liquid, or an output that is neither a plain variable nor of Go's templates. */
 const tag =
   /\{%-?\s*(?:#|[a-z]{2,}[\s%-])[^{}]{0,500}\}|\{\{(?!\s*[a-z][a-z0-9_.]*\s*\}\}|-?\s*[.$])[^{}]{1,500}\}\}/gu;
 /** The ways in which edition 2 writes a tag that is to stay: escaped, in quotes, and after `raw`. */
 const keptTag =
-  /\{\{\{\{|\{\{-?\s*\\?["'][^\n]{0,500}?["']\s*-?\}\}|(?<=\{%-?\s{0,9}raw\s{0,9}-?%\})[^]{0,65536}?endraw/gu;
+  /\{\{\{\{|\{\{-?\s*\\?["'][^\n]{0,500}?["']\s*-?\}\}|(?<=\{%-?\s{0,9}raw\s{0,9}-?%\})[^]*?(?:endraw|$)/gu;
 
 /** The tags of a text, without the characters that YAML may quote or fold. */
 function tagsIn(text: string): string[] {
@@ -128,10 +135,10 @@ const pathsNamed = 10;
 export function whyEditionNeeded(live: Policy | null, next: Policy): Refusal | null {
   if (live === null) return null;
   const old = compiledIn(live);
-  const moved = movedFromFirst(live, next);
-  const unclear = [...compiledIn(next).values()].filter(({ crate, isUnnamed, shown }) => {
+  const unnamed = [...compiledIn(next).values()].filter(({ isUnnamed }) => isUnnamed);
+  const moved = unnamed.length === 0 ? new Set<string>() : movedFromFirst(live, next);
+  const unclear = unnamed.filter(({ crate, shown }) => {
     const was = old.get(crate.name)?.shown;
-    if (!isUnnamed) return false;
     // For the last release, whose vigocli compiles such a crate in edition 1.
     if (shown === 1) return was === 2;
     return was === 1 || (moved.size > 0 && crate.resources.some((one) => moved.has(resourceId(one))));

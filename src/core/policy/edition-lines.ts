@@ -6,13 +6,16 @@ import type { Edition } from "./edition.ts";
 import type { Policy } from "./policy.ts";
 
 /** All before the first key: comments, `---`, the indentation of the keys, and a brace if the file is a flow map. */
-const head = /^\uFEFF?(?:(?:---[ \t]*(?:#.*)?|[ \t]*(?:#.*)?)\r?\n)*(?:--- +)?( *)(\{)?/u;
+const head = /^\uFEFF?(?:(?:---[ \t]*(?:#.*)?|[ \t]*(?:#.*)?)\r?\n)*(?:--- +)?( {0,64})(\{)?/u;
 const keyAndValue = String.raw`["']?edition["']?\s*:\s*(\d)`;
 const flowToken = /"(?:[^"\\]|\\.)*"|'[^']*'|\s#.*|[[\]{},]/gu;
 
+/** The compiler reads no longer file. One that was forged could end the stack of these expressions. */
+const charactersMax = 2_097_152;
+
 /** The edition that the file of a crate names. A variable may be called `edition` too. */
 export function namedEdition(text: string): Edition | undefined {
-  if (!text.includes("edition")) return undefined;
+  if (!text.includes("edition") || text.length > charactersMax) return undefined;
   const [start = "", indent = "", brace] = head.exec(text) ?? [];
   const body = text.slice(start.length);
   const keys = brace === undefined ? indent + body : flowKeys(body);
@@ -36,7 +39,7 @@ function flowKeys(body: string): string {
 
 /** The file of a crate with `edition: 1` as its first key. */
 export function withFirstEdition(text: string): string {
-  const [start = "", indent = "", brace] = head.exec(text) ?? [];
+  const [start = "", indent = "", brace] = head.exec(text.slice(0, charactersMax)) ?? [];
   const end = text.includes("\r\n") ? "\r\n" : "\n";
   return start + (brace === undefined ? `edition: 1${end}${indent}` : "edition: 1, ") + text.slice(start.length);
 }

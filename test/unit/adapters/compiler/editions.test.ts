@@ -152,6 +152,11 @@ test.each([
   "{ # a crate\n  variables: {a: it's},\n  edition: 2,\n}",
 ])("PO-140 %j names edition 2", (text) => expect(namedEdition(text)).toBe(2));
 
+test.each(["\n", '{"a'])("the longest file and a forged longer one of %j are read to their end", (start) => {
+  for (const length of [2_097_000, 16_000_000])
+    expect(namedEdition(`${start.padEnd(length, start.at(-1))}edition`)).toBeUndefined();
+});
+
 test("PO-141 any other edit beside the line makes another version", () => {
   const text = crate(when("tls"));
   const live = storedUnnamed({ [path]: text });

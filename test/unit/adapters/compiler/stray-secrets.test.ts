@@ -73,7 +73,7 @@ test.each<[string, object, string?]>([
   ["an address on two lines", when('envoy.address == "10.0.0.1"'), on("db1.example.com", "web1.example.com")],
   ["two of three hosts", when("envoy.hostname in ids"), on("db[1-3].example.com")],
 ])("SC-14 a secret that is picked by %s is refused", (_, resources, lines) => {
-  const refusal = /^stacks\/configcrates\/app.vgo:18:5 CONFIG_INVALID resources\[0\]: This picks .* at stacks\/envoys/u;
+  const refusal = /^stacks\/configcrates\/app.vgo:17:5 CONFIG_INVALID resources\[0\]: This picks .* at stacks\/envoys/u;
   expect(remarks(resources, lines)).toEqual([expect.stringMatching(refusal)]);
 });
 
@@ -126,7 +126,7 @@ test.each<[string, object, string?]>([
   ["the names of a map", template("{{ keys | keys | join }}")],
   ["a private key", template("{% if is_db %}{{ pems.a }}{% endif %}")],
 ])("SC-14 a template that is sent a secret and does not print it is refused: %s", (_, resources, lines) => {
-  expect(remarks(resources, lines)).toEqual([expect.stringMatching(/18:5 .* does not print .*keys\[stage\]/u)]);
+  expect(remarks(resources, lines)).toEqual([expect.stringMatching(/17:5 .* does not print .*keys\[stage\]/u)]);
 });
 
 /** A long text counts as about 170,000 steps, and takes no time to make. */

@@ -160,7 +160,7 @@ test("SC-8 no problem of stacks/ quotes a key", () => {
   const found = readStacksFolder(folder);
   // The random name of the folder may hold the letter that the key is made of.
   expect(found.ok ? "" : found.problems.map(problemText).join().replaceAll(folder, "")).toMatch(
-    /^[^Q]*Two braces[^Q]*$/u,
+    /^[^Q]*two braces are not closed; for the braces themselves write \{{4}\.[^Q]*$/u,
   );
 });
 

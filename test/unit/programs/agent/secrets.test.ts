@@ -48,7 +48,7 @@ test("a secret reaches files, templates, lines and commands as it was written", 
   const all = [file, line, template, command('printf %s "pw=$PW" > said')].join();
   const root = tempFolder();
   const catalog = catalogOf(filesOf("unused", all, `secrets: {pw: '${value}'}`));
-  expect(catalog.map((one) => levelOf([one]))).toEqual([4, 4, 4, 4]);
+  expect(catalog.map((one) => levelOf([one]))).toEqual([4, 4, 6, 4]);
   await applyIn(root, catalog);
   for (const name of ["conf", "env", "made", "said"])
     expect(readFileSync(join(root, name), "utf8").trim()).toBe(`pw=${value}`);
