@@ -51,7 +51,9 @@ export function machineChanges(
   const newLine = tableOf(after.lines).find(hostname);
   const editions = editionsOnLines(before, oldLine, after, newLine);
   const sideOf = (policy: Policy | null, line: PolicyLine | undefined): Map<string, Part> =>
-    policy === null || line === undefined ? new Map() : partsOf(policy, line, secrecy, editions.length > 0);
+    policy === null || line === undefined
+      ? new Map<string, Part>()
+      : partsOf(policy, line, secrecy, editions.length > 0);
   const old = sideOf(before, oldLine);
   const next = sideOf(after, newLine);
   const texts: ChangedText[] = [

@@ -15,6 +15,7 @@ import { pinText } from "../../../core/authors/release.ts";
 import { positionOf, type VersionPosition } from "../../../core/authors/position.ts";
 import { Malformed } from "../../../core/kernel/bytes.ts";
 import { decodeSigning } from "../../../core/policy/codec.ts";
+import { whyEditionNeeded } from "../../../core/policy/edition-change.ts";
 import { policyDigest } from "../../../core/policy/live.ts";
 import type { Policy } from "../../../core/policy/policy.ts";
 import type { Signing } from "../../../core/policy/signing.ts";
@@ -83,6 +84,12 @@ function requireSignedLive(
   if (position === null || position.missing === 0) return acceptLive(session, position, lists, allowsConflict);
   const message = "This bolt shows a policy as live that its authors have not signed.";
   throw new Refused({ code: "POLICY_NOT_SIGNED", message, next: "use another bolt; this one may be compromised" });
+}
+
+/** Throws `Refused` if a folder would change the edition of a crate without saying so. */
+export function requireEditions(live: Policy, own: Policy): void {
+  const refusal = whyEditionNeeded(live, own);
+  if (refusal !== null) throw new Refused(refusal);
 }
 
 /** Throws `Refused` when authors are off in this version, or the bolt serves none. */

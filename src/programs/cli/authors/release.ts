@@ -21,7 +21,7 @@ import { changingMachines } from "../../../core/policy/change-groups.ts";
 import { changedTexts } from "../../../core/policy/changed-texts.ts";
 import { encodePolicy, encodeSigning, unsigned } from "../../../core/policy/codec.ts";
 import { policyDifference } from "../../../core/policy/difference.ts";
-import { onlyNamesEditions, whyEditionNeeded } from "../../../core/policy/edition-change.ts";
+import { onlyNamesEditions } from "../../../core/policy/edition-change.ts";
 import { LivePolicy, policyDigest } from "../../../core/policy/live.ts";
 import type { Policy } from "../../../core/policy/policy.ts";
 import { planChanged } from "../../../core/protocol/policy.ts";
@@ -50,7 +50,7 @@ import {
   type Duty,
   type Signer,
 } from "./draft.ts";
-import { withAuthors, type Fetched } from "./live.ts";
+import { requireEditions, withAuthors, type Fetched } from "./live.ts";
 import { remember } from "./memory.ts";
 import { askAllEnvoys } from "../envoys/envoy-filter.ts";
 
@@ -80,12 +80,6 @@ export function isOwnPolicy(own: Policy, version: Policy): boolean {
   return [own, unmarked].some(
     (one) => bodyDigest(one) === bodyDigest(version) || onlyNamesEditions(one, unsigned(version)),
   );
-}
-
-/** Throws `Refused` if a folder would change the edition of a crate without saying so. */
-export function requireEditions(live: Policy, own: Policy): void {
-  const refusal = whyEditionNeeded(live, own);
-  if (refusal !== null) throw new Refused(refusal);
 }
 
 /** Takes the draft through the steps above. If signatures are still missing at the end, it becomes a proposal. */

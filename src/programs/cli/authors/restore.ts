@@ -14,9 +14,9 @@ import { reaches, showPublished, type PublishOptions } from "../policy/publish-o
 import type { Session } from "../session.ts";
 import { awaitBriefly } from "../standby/pair-session.ts";
 import { draftOf, dutiesOf, missingSignatures, noAuthor, signersFor } from "./draft.ts";
-import { fetchVersion, ownStacks, readOwnStacks, type Fetched } from "./live.ts";
+import { fetchVersion, ownStacks, readOwnStacks, requireEditions, type Fetched } from "./live.ts";
 import { newestKnown, rememberedLists } from "./memory.ts";
-import { requireEditions, release } from "./release.ts";
+import { release } from "./release.ts";
 
 export async function restore(session: Session, options: PublishOptions): Promise<void> {
   const known = newestKnown(session);

@@ -1,5 +1,5 @@
 /** The crates of docs/examples, as a reader would copy them. */
-import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readStacksFolder } from "../../../../src/adapters/compiler/folder.ts";
