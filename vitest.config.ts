@@ -4,6 +4,7 @@
  */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { chosenSizes, folderSizes, sizeOf } from "./src/packaging/ci/test-sizes.ts";
@@ -44,7 +45,11 @@ const shared: Options = {
   // A question to a real server costs a TLS handshake, which is too much to repeat every 50 ms, the default.
   expect: { poll: { timeout: waitTimeoutMs, interval: 250 } },
   globalSetup: [".ci/ready-to-test.mjs"],
-  setupFiles: ["equal-bytes", "property-seeds", "tuned-engine"].map((name) => join(top, `test/support/${name}.ts`)),
+  setupFiles: [
+    new URL("./test/support/equal-bytes.ts", import.meta.url),
+    new URL("./test/support/property-seeds.ts", import.meta.url),
+    new URL("./test/support/tuned-engine.ts", import.meta.url),
+  ].map((url) => fileURLToPath(url)),
 };
 
 const special: Readonly<Record<string, Options>> = {

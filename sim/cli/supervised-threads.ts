@@ -4,8 +4,7 @@
  */
 import { spanText } from "../report/verdict-text.ts";
 import { progressEveryMs, withProgress } from "./progress.ts";
-import type { WorkName } from "./thread-work.ts";
-import { hangMs, inThreads, LostOrder, threadOf } from "./threads.ts";
+import { hangMs, inThreads, LostOrder, threadOf, type WorkName } from "./threads.ts";
 
 export interface Limits {
   readonly jobs: number;

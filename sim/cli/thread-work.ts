@@ -9,7 +9,7 @@ import { playCase } from "../rehearsal/outcome.ts";
 import type { WorkerStart } from "./play-all.ts";
 import { playOrder, type PlayOrder } from "./play-order.ts";
 import { playSweepOrder } from "./sweep-order.ts";
-import { serveOrders } from "./threads.ts";
+import { serveOrders, type WorkName } from "./threads.ts";
 
 /** Each takes the data that its thread starts with, and returns the function that answers an order. */
 const works = {
@@ -28,8 +28,6 @@ const works = {
     return (part: Part) => explorer.explore(part);
   },
 };
-
-export type WorkName = keyof typeof works;
 
 export function serveWork(): void {
   const { work, start } = workerData as { work: WorkName; start: never };

@@ -7,7 +7,6 @@ import { extname } from "node:path";
 import { parentPort, Worker, type ResourceLimits } from "node:worker_threads";
 import { required } from "../../src/core/kernel/assert.ts";
 import { errorCode } from "../host/failures.ts";
-import type { WorkName } from "./thread-work.ts";
 
 /**
  * A thread that plays gets a young generation four times as large as V8's own choice: a check-in leaves little behind,
@@ -42,6 +41,9 @@ interface Thread {
   readonly workerData?: unknown;
 }
 
+export type WorkName = "run" | "fuzz" | "sweep" | "rehearse" | "explore";
+
+/** A thread of vigosim itself (thread-work.ts). */
 export function threadOf(work: WorkName, start: unknown): Thread {
   return { program: new URL(`../main${extname(import.meta.url)}`, import.meta.url), workerData: { work, start } };
 }

@@ -13,6 +13,7 @@ export const mains: readonly string[] = [
   ),
   ...(loadText("package.json").match(/(?:src|sim)\/\S+-browser\.ts/gu) ?? []),
   applyMain,
+  "sim/cli/explore-worker.ts",
   "src/packaging/bundle/main.ts",
   "src/packaging/single-launcher.ts",
   "src/programs/web/main.tsx",
