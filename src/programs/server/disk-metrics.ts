@@ -1,5 +1,5 @@
 /** The Prometheus gauges of a server's disk and databases. An unknown value has no series, so it never reads as 0. */
-import { Gauge, type Registry } from "prom-client";
+import { Gauge, type Registry } from "@prometheus-io/client";
 import { diskReportOf, type DiskReadings } from "../../adapters/checks/disk-readings.ts";
 import type { StatusJson } from "../../adapters/status/status-json.ts";
 import { nameOf } from "../../adapters/status/trouble-text.ts";

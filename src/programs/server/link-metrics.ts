@@ -1,5 +1,5 @@
 /** The Prometheus series of the links to other bolts. An unknown round trip has no series, so it never reads as 0. */
-import { Counter, Gauge, type Registry } from "prom-client";
+import { Counter, Gauge, type Registry } from "@prometheus-io/client";
 import type { BoltJson } from "../../adapters/status/status-json.ts";
 
 export function addLinkMetrics(registers: Registry[], read: () => readonly BoltJson[]): void {

@@ -1,5 +1,5 @@
 /** Metrics for Prometheus (names begin with vigo_). Gauges are read on each scrape, counters grow with each event. */
-import { Counter, Gauge, Histogram, Registry } from "prom-client";
+import { Counter, Gauge, Histogram, Registry } from "@prometheus-io/client";
 import { ownWithoutPolicy } from "../../adapters/checks/fleet-checks.ts";
 import type { SignatureCounts } from "../../adapters/crypto/ed25519.ts";
 import { noEnvoys } from "../../core/protocol/fleet.ts";
@@ -59,7 +59,7 @@ export class Metrics {
   readonly #registry = new Registry();
   readonly #committed: Histogram;
   readonly #commitFailures: Counter;
-  readonly #notes: Counter;
+  readonly #notes: Counter<"what">;
   #source: MetricsSource | null = null;
   /** Read once for each scrape, so that all its series agree. */
   #status: StatusJson | undefined;
@@ -116,7 +116,7 @@ export class Metrics {
   /** The text for /metrics. */
   async text(): Promise<string> {
     this.#status = this.#source?.status();
-    // `vigo_nodes_total` and three gauges of prom-client have the name of a counter. Without a type they keep their
+    // `vigo_nodes_total` and three gauges of the library have the name of a counter. Without a type they keep their
     // names and mislead nobody.
     return (await this.#registry.metrics()).replace(/^(# TYPE \w+_total) gauge$/gmu, "$1 untyped");
   }

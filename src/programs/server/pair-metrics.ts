@@ -1,7 +1,7 @@
 /**
  * The Prometheus gauges of a primary and its standby. An unknown value has no series, so it never reads as 0.
  */
-import { Gauge, type Registry } from "prom-client";
+import { Gauge, type Registry } from "@prometheus-io/client";
 import type { PairJson, PrimaryJson } from "../../adapters/status/pair-json.ts";
 
 type Series = readonly (readonly [bolt: string | null, value: number | null | undefined])[];

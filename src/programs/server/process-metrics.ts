@@ -1,11 +1,12 @@
 /**
- * The metrics of the Node process, as prom-client names them. Its statistics of the event loop wake the process every
- * 10 ms, which is the largest cost of an idle server. So they are replaced by equal ones that begin at the first scrape.
+ * The metrics of the Node process, as the library names them. Its statistics of the event loop wake the process every
+ * 10 ms, which is the largest cost of an idle server. So those of its delay are replaced by equal ones that begin at the
+ * first scrape, and those of its utilization are left out.
  */
 import { monitorEventLoopDelay, type Histogram } from "node:perf_hooks";
-import { Gauge, collectDefaultMetrics, type Registry } from "prom-client";
+import { Gauge, collectDefaultMetrics, type Registry } from "@prometheus-io/client";
 
-/** The timer of prom-client cannot be switched off, only made rare. */
+/** The timers of the library cannot be switched off, only made rare. */
 const neverMs = 2 ** 31 - 1;
 
 type Statistic = readonly [words: string, nanosOf: (samples: Histogram) => number];
@@ -23,7 +24,9 @@ const statistics: Readonly<Record<string, Statistic>> = {
 /** The statistics cover the time since the last scrape. They keep their values if that time has no sample. */
 export function registerProcessMetrics(registry: Registry): void {
   const samples = monitorEventLoopDelay({ resolution: 10 });
-  collectDefaultMetrics({ register: registry, prefix: "vigo_", eventLoopMonitoringPrecision: neverMs });
+  const timers = { eventLoopMonitoringPrecision: neverMs, eventLoopUtilizationTimeout: neverMs };
+  collectDefaultMetrics({ register: registry, prefix: "vigo_", ...timers });
+  for (const kind of ["summary", "histogram"]) registry.removeSingleMetric(`vigo_nodejs_eventloop_utilization_${kind}`);
   const gauges = Object.entries(statistics).map(([statistic, [words, nanosOf]]) => {
     const name = `vigo_nodejs_eventloop_lag_${statistic}_seconds`;
     const help = `The ${words} of the recorded event loop delays.`;

@@ -1,5 +1,5 @@
 /** The Prometheus gauges of a rollout. All are 0 while none is under way. */
-import { Gauge, type Registry } from "prom-client";
+import { Gauge, type Registry } from "@prometheus-io/client";
 import type { RolloutBriefJson } from "../../adapters/status/rollout-json.ts";
 import { isHaltedForSilence } from "../../adapters/status/rollout-text.ts";
 

@@ -1,5 +1,5 @@
 /** The Prometheus gauges of what has to be done from time to time: backups, and new tokens for those that end. */
-import { Gauge, type Registry } from "prom-client";
+import { Gauge, type Registry } from "@prometheus-io/client";
 import type { CheckInputs } from "../../adapters/checks/checks.ts";
 import { shortId } from "../../adapters/wording/amount-text.ts";
 

@@ -1,5 +1,5 @@
 /** What checks and metrics make of the status of a pair. */
-import { Registry } from "prom-client";
+import { Registry } from "@prometheus-io/client";
 import { expect, test } from "vitest";
 import { problemsOf } from "../../../../src/adapters/status/finding.ts";
 import { pairFindings } from "../../../../src/adapters/checks/pair-checks.ts";
