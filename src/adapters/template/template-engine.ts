@@ -20,7 +20,6 @@ import {
   Value,
   type Context,
   type Emitter,
-  type FilterImplOptions,
   type RangeToken,
   type Template,
 } from "liquidjs";
@@ -35,6 +34,7 @@ import {
 } from "./template-exact.ts";
 import { compare, isTrue, operatorsBy, printable } from "./template-values.ts";
 import { secondFilters } from "./template-filters.ts";
+import { parseStably, stableFilter, stableTags, type Handler } from "./template-stable.ts";
 import { adaptExpression, compareSides, standInsOf, truthIn } from "./template-tests.ts";
 import { tagged, taggedFact, untagged } from "../../core/policy/unknown-facts.ts";
 import { unknownFact } from "../../core/policy/facts.ts";
@@ -87,6 +87,7 @@ function createLiquid(rendering: Rendering): Liquid {
     memoryLimit: templateLimits.memory,
   });
   for (const name of Object.keys(engine.tags)) if (!tags.includes(name)) delete engine.tags[name];
+  Object.assign(engine.tags, stableTags);
   const register = (name: string, filter: Handler): void =>
     engine.registerFilter(
       name,
@@ -95,9 +96,9 @@ function createLiquid(rendering: Rendering): Liquid {
   for (const [name, filter] of Object.entries(engine.filters)) {
     delete engine.filters[name];
     if (!filters.includes(name) || typeof filter !== "function") continue;
+    const stable = stableFilter(name, filter);
     register(name, function (value: unknown, ...args: unknown[]) {
-      const input = name === "size" && typeof value === "number" ? String(value) : value;
-      const result: unknown = toValueSync(filter.call(this, input, ...args));
+      const result: unknown = toValueSync(stable.call(this, value, ...args));
       if (typeof result === "number" && !Number.isFinite(result)) throw new Error(`${name} gives no number here`);
       // The library counts the items of a list, but not that each may be a long text.
       if (typeof result === "object") charge(result, this.context);
@@ -153,8 +154,6 @@ function withStandIns(name: string, filter: Handler): Handler {
   };
 }
 
-type Handler = Extract<FilterImplOptions, (...args: never[]) => unknown>;
-
 /**
  * Wraps a filter of the `first` rendering for the exact one. A list that the exact filter builds without calling the
  * wrapped one is counted against the memory limit here.
@@ -180,7 +179,7 @@ function charge(value: unknown, ctx: Context): void {
 
 /** Parses a template, and adapts its parts to our meaning of values and to the bounds. Throws `LiquidError`. */
 export function parseParts(text: string, rendering: Rendering): Template[] {
-  const parts = engines[rendering].parse(text);
+  const parts = parseStably(text, engines[rendering]);
   for (const part of parts) adapt(part, rendering);
   return parts;
 }
@@ -210,6 +209,9 @@ function adapt(part: Template, rendering: Rendering): void {
     // A literal keeps its spelling, as a variable does, so that `version == 3.10` is true for 3.10 and not for 3.1.
     if (String(token.content) !== token.getText()) Object.assign(token, { content: token.getText() });
   }
+  // The library has already copied such literals into the paths that they are keys of.
+  for (const token of tokens.filter(TypeGuards.isPropertyAccessToken))
+    if (token.props.some(TypeGuards.isNumberToken)) Reflect.deleteProperty(token, "literalPath");
   const ranges = tokens.filter(TypeGuards.isRangeToken);
   const ends = ranges.flatMap(({ lhs, rhs }) => [lhs, rhs]);
   const render = part.render.bind(part);

@@ -62,7 +62,7 @@ export function variableOf(path: readonly unknown[], isVariable: (name: string) 
  * the first word (`envoy`), that definition wins, as it does in plain Liquid.
  */
 export class VariableContext extends Context {
-  override _get(path: Parameters<Context["_get"]>[0]): IterableIterator<unknown> {
+  override _get(path: Parameters<Context["_get"]>[0]): unknown {
     const isVariable = (name: string): boolean => Object.hasOwn(this.environments, name);
     const name = variableOf(path, isVariable);
     const [first = "", ...others] = name?.split(".") ?? [];
@@ -72,7 +72,12 @@ export class VariableContext extends Context {
   }
 
   override readProperty(...[owner, key]: Parameters<Context["readProperty"]>): unknown {
-    return super.readProperty(untagged(owner), untagged(key));
+    const whole: unknown = untagged(owner);
+    const name = untagged(key);
+    // Releases of the library differ in these two: the size counts units of UTF-16, and "-1" in quotes is no index.
+    if (typeof whole === "string" && name === "size") return whole.length;
+    if (Array.isArray(whole) && typeof name === "string" && Number(name) < 0) return undefined;
+    return super.readProperty(whole as typeof owner, name);
   }
 }
 
