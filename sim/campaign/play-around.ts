@@ -34,8 +34,7 @@ const surroundingsOf = new Map<string, Surroundings>();
 
 export function playAround(order: AroundOrder, host: SeedHost): SeedResult {
   const { around, seed } = order;
-  const surroundings = surroundingsOf.get(around.file) ?? new Surroundings(scriptOf(around));
-  surroundingsOf.set(around.file, surroundings);
+  const surroundings = surroundingsOf.getOrInsertComputed(around.file, () => new Surroundings(scriptOf(around)));
   const player = playerOf(modeOf(order), () => host.nowMs());
   const played = surroundings.play(seed, player);
   const counts = { scenarios: 1, "added faults": played.addedFaults, "repeated orders": played.repeatedOrders };

@@ -133,8 +133,7 @@ export class Ages implements Oracle {
   }
 
   #sign({ author, incarnation, number }: Numbered, atUs: number): void {
-    const all = this.#signed.get(author) ?? [];
-    this.#signed.set(author, all);
+    const all = this.#signed.getOrInsertComputed(author, () => []);
     if (all.length >= keptPerAuthor) all.splice(0, keptPerAuthor / 2);
     all.push({ incarnation, number, atUs, relayed: [] });
   }

@@ -20,8 +20,7 @@ export class Excuses {
   readonly #met = new Map<LimitationId, { readonly bolts: Set<string>; readonly machines: Set<string> }>();
 
   add(limitation: LimitationId, concerned: readonly Concerned[]): void {
-    const met = this.#met.get(limitation) ?? { bolts: new Set(), machines: new Set() };
-    this.#met.set(limitation, met);
+    const met = this.#met.getOrInsertComputed(limitation, () => ({ bolts: new Set(), machines: new Set() }));
     for (const one of concerned) {
       if (typeof one === "string") met.machines.add(one);
       else if ("hostname" in one) met.machines.add(one.hostname);

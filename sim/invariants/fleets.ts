@@ -87,9 +87,8 @@ export class Fleets implements Oracle {
   /** Checks that a version of a fleet has the root with which it was first seen. `does` is the finding's verb. */
   #compare(by: SimProcess, author: BoltId, at: Fleet["version"], root: string, does: string): void {
     const name = `${author} ${at.incarnation}.${at.version}`;
-    const before = this.#roots.get(name);
-    if (before === undefined) this.#roots.set(name, root);
-    if (before === undefined || before === root) return;
+    const before = this.#roots.getOrInsert(name, root);
+    if (before === root) return;
     const text = `${does} a list of the machines of ${author} that differs from another with its version; ${at.incarnation}.${at.version}`;
     this.#stage.fail("I13", by, text);
   }

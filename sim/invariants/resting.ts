@@ -97,8 +97,7 @@ export class Resting implements Oracle {
   }
 
   #offBeat(by: SimProcess, what: string, everyUs: number, nowUs: number, isDone: boolean): string | null {
-    const beats = this.#beats.get(by) ?? new Map<string, Beat>();
-    if (beats.size === 0) this.#beats.set(by, beats);
+    const beats = this.#beats.getOrInsertComputed(by, () => new Map());
     const last = beats.get(what) ?? { atUs: nowUs, isSeen: false };
     const gapUs = nowUs - last.atUs;
     const isLate = gapUs > (1 + jitter) * everyUs + slackUs;

@@ -7,8 +7,7 @@ export class CheckInCounter<Server> {
   readonly #seconds = new Map<Server, Map<number, number>>();
 
   add(by: Server, nowUs: number): void {
-    const counts = this.#seconds.get(by) ?? new Map<number, number>();
-    this.#seconds.set(by, counts);
+    const counts = this.#seconds.getOrInsertComputed(by, () => new Map());
     const second = Math.floor(nowUs / secondUs);
     counts.set(second, (counts.get(second) ?? 0) + 1);
   }

@@ -214,8 +214,7 @@ function byBolt(waiting: ReadonlyMap<SimEnvoy, Awaited>): Waiting[] {
   const all = new Map<string, Waiting & { readonly machines: string[] }>();
   for (const [envoy, { bolt, because }] of waiting) {
     if (!envoy.isUp() || envoy.saved?.isRemoved === true) continue;
-    const entry = all.get(bolt.name) ?? { bolt: bolt.name, because, machines: [] };
-    all.set(bolt.name, entry);
+    const entry = all.getOrInsertComputed(bolt.name, () => ({ bolt: bolt.name, because, machines: [] }));
     entry.machines.push(envoy.hostname);
   }
   return [...all.values()];

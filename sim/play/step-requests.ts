@@ -33,7 +33,5 @@ const logs = new WeakMap<ScenarioRun, StepRequest[]>();
 
 /** The requests so far, in the order in which they were sent. */
 export function stepRequestsOf(run: ScenarioRun): StepRequest[] {
-  const log = logs.get(run) ?? [];
-  logs.set(run, log);
-  return log;
+  return logs.getOrInsertComputed(run, () => []);
 }

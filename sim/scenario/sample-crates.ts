@@ -100,13 +100,11 @@ export function filesOfEdition(edition: number): readonly SampleFile[] {
     const bytes = encodeUtf8(text);
     return { path, bytes, digest: sha256Hex(bytes), size: bytes.length };
   };
-  const files = editions.get(edition) ?? [
+  return editions.getOrInsertComputed(edition, () => [
     sample("files/logo", "logo\n"),
     sample("files/index", `<html>\nedition ${edition}\n</html>\n`),
     sample("files/archive", `${edition >> 1}`.padEnd(fileLimits.partBytes + 100, "x")),
-  ];
-  editions.set(edition, files);
-  return files;
+  ]);
 }
 
 /** Every line also gives the crate that `says` is written in. */

@@ -165,7 +165,5 @@ export class SimAuthors {
 const ofWorlds = new WeakMap<object, SimAuthors>();
 
 export function authorsOf(world: object): SimAuthors {
-  const authors = ofWorlds.get(world) ?? new SimAuthors();
-  ofWorlds.set(world, authors);
-  return authors;
+  return ofWorlds.getOrInsertComputed(world, () => new SimAuthors());
 }

@@ -330,8 +330,7 @@ export class Streams {
       if (links.current.get(peer) === connection) links.current.delete(peer);
       if (end.isAnnounced) tellLink(endpoint, peer, false, why);
       if (!links.peers.has(peer) || links.current.has(peer)) return;
-      const ended = links.ended.get(peer) ?? new EndedStreams();
-      links.ended.set(peer, ended);
+      const ended = links.ended.getOrInsertComputed(peer, () => new EndedStreams());
       this.#dialSoon(endpoint, peer, ended.onEnded(redialTimes, this.#network.loop.nowUs / millisecondUs));
     });
   }

@@ -101,14 +101,14 @@ export class AgentConnections {
   #fileLine(endpoint: BoltEndpoint, home: AgentConnection | null): FileLine {
     const lines = (this.#fileLines ??= new Map<BoltId, FileLine>());
     const options = { ...this.#options, endpoint: home?.endpoint ?? endpoint, handshakeMs: transferLimits.stallMs };
-    const line =
-      lines.get(endpoint.bolt) ??
-      new FileLine(
-        (onDown) => AgentConnection.connect({ ...options, onDown }),
-        () => lines.delete(endpoint.bolt),
-      );
-    lines.set(endpoint.bolt, line);
-    return line;
+    return lines.getOrInsertComputed(
+      endpoint.bolt,
+      () =>
+        new FileLine(
+          (onDown) => AgentConnection.connect({ ...options, onDown }),
+          () => lines.delete(endpoint.bolt),
+        ),
+    );
   }
 
   watch(everyMs: number | null): void {

@@ -87,9 +87,7 @@ export class ReferenceView {
     const cut = this.recoveryKeys.get(row.origin)?.cut;
     if (cut !== undefined) return cut === null || this.#isWithin(row, cut);
     if (!this.#isTaken(row.origin)) return false;
-    const counts = this.#counting.get(row) ?? this.#isKept(row);
-    this.#counting.set(row, counts);
-    return counts;
+    return this.#counting.getOrInsertComputed(row, () => this.#isKept(row));
   }
 
   #isKept(row: Row): boolean {

@@ -49,9 +49,7 @@ export class Knowledge {
   }
 
   logOf(server: SimProcess): StoredLog {
-    const log = this.#logs.get(server) ?? new StoredLog(server.disk, this.#scene.world.loop);
-    this.#logs.set(server, log);
-    return log;
+    return this.#logs.getOrInsertComputed(server, () => new StoredLog(server.disk, this.#scene.world.loop));
   }
 
   onStart(server: SimProcess): void {

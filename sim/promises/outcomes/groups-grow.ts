@@ -40,8 +40,7 @@ export function groupsGrow(scene: Scene): Judge {
       const { others, most } = boundOf(envoy, isLicense);
       const { nowUs } = world.loop;
       if (others.filter(isLiving).length >= most) return void waiting.delete(envoy);
-      const sinceUs = waiting.get(envoy) ?? nowUs;
-      waiting.set(envoy, sinceUs);
+      const sinceUs = waiting.getOrInsert(envoy, nowUs);
       if (nowUs - sinceUs < withinUs) return;
       const span = { fromUs: nowUs - withinUs, toUs: nowUs };
       const isAble = !(["server", "member", "move"] as const).some((scope) => world.calm.had(scope, span));

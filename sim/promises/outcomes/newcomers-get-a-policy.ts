@@ -34,8 +34,7 @@ export function newcomersGetAPolicy(scene: Scene): Judge {
       if (request.fingerprint !== "" || (reply.type === "policy" && reply.catalog !== null))
         return void emptySinceUs.delete(envoy);
       const { nowUs } = world.loop;
-      const sinceUs = emptySinceUs.get(envoy) ?? nowUs;
-      emptySinceUs.set(envoy, sinceUs);
+      const sinceUs = emptySinceUs.getOrInsert(envoy, nowUs);
       const span = { fromUs: nowUs - 3 * by.config.checkinUs, toUs: nowUs };
       if (sinceUs > span.fromUs || !hasExample(envoy, by, span.fromUs)) return;
       const isOrdered = history.requests.some(

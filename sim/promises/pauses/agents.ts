@@ -72,9 +72,7 @@ export class HeldAgents implements Judge {
   }
 
   #of(envoy: SimEnvoy): Known {
-    const known = this.#known.get(envoy) ?? { ends: new Map<string, number>(), isRunning: false };
-    this.#known.set(envoy, known);
-    return known;
+    return this.#known.getOrInsertComputed(envoy, () => ({ ends: new Map<string, number>(), isRunning: false }));
   }
 }
 

@@ -38,9 +38,7 @@ export function resourcesFor(policy: Policy, hostname: string): readonly Resourc
 function catalogFor(policy: Policy, hostname: string): readonly Resource[] | null {
   const line = policy.lines.find(({ match }) => isMatch(match, hostname));
   if (line === undefined) return null;
-  const resources = made.get(line) ?? decided(declaredBy(policy, line));
-  made.set(line, resources);
-  return resources;
+  return made.getOrInsertComputed(line, () => decided(declaredBy(policy, line)));
 }
 
 /** What a machine with these facts applies, in the order of a run. */

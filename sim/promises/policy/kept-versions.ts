@@ -34,8 +34,7 @@ export class KeptVersions implements Judge {
       if (keepAt(server) === keptVersions && live?.row !== null) continue;
       const content = live && this.#publications.contentOf(live.tree);
       if (!content || !filesOf(content).every(({ digest }) => server.disk.files.held.has(digest))) continue;
-      const served = this.#served.get(server) ?? new Map<string | number, number>();
-      this.#served.set(server, served.set(live.row ?? live.version, loop.nowUs));
+      this.#served.getOrInsertComputed(server, () => new Map()).set(live.row ?? live.version, loop.nowUs);
     }
   }
 

@@ -74,8 +74,7 @@ export class LastWord implements Judge {
       if (status.policy !== null) this.#judgeConflict(server, status.policy, status.rivals !== undefined, peers);
       const isAlike = server.config.policyAccept === null && this.#areAuthorsAgreed();
       if (status.phase !== "member" || !this.#scene.judges("P3 bolts accept the same versions", isAlike)) continue;
-      const first = firsts.get(status.genesis) ?? server;
-      firsts.set(status.genesis, first);
+      const first = firsts.getOrInsert(status.genesis, server);
       const other = first.status()?.policy ?? null;
       // A server that has joined keeps its own policy while the spanner has none.
       if ((other?.row ?? status.policy?.row ?? null) === null || other?.tree === status.policy?.tree) continue;

@@ -168,8 +168,7 @@ export class Transfers implements Judge {
       )
     )
       return;
-    const tallies = this.#tallies.get(receiver) ?? new Map<string, Tally>();
-    this.#tallies.set(receiver, tallies);
+    const tallies = this.#tallies.getOrInsertComputed(receiver, () => new Map());
     const life = envoy?.life() ?? server?.epoch() ?? 0;
     const breaks = (server && this.#breaks.get(server)) ?? 0;
     const held = tallies.get(digest);

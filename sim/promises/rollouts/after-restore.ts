@@ -47,9 +47,7 @@ export function afterRestoreJudge(scene: Scene, environment: Environment): Rollo
     },
     onView(view) {
       const { server, rollout, halts } = view;
-      const seenUs = firstSeenUs.get(rollout) ?? [];
-      seenUs[server.index] ??= world.loop.nowUs;
-      firstSeenUs.set(rollout, seenUs);
+      firstSeenUs.getOrInsertComputed(rollout, () => [])[server.index] ??= world.loop.nowUs;
       const rewind = restoreOf(view);
       if (rewind === undefined || rewind.isBehind === true || !owesHalt(view, rewind)) return;
       const isServing = server.isServing();

@@ -98,8 +98,7 @@ export class Guards implements Judge {
   onAgent(envoy: SimEnvoy, act: AgentAct, message?: AgentRequest | AgentReply): void {
     const machine = this.#scene.machines.of(envoy);
     if (machine === undefined) return;
-    const watched = this.#watched.get(machine) ?? new Watched();
-    this.#watched.set(machine, watched);
+    const watched = this.#watched.getOrInsertComputed(machine, () => new Watched());
     const { nowUs } = this.#environment;
     if (act === "starts") Object.assign(watched, { startedUs: nowUs, trialsUs: [] });
     // Its first authors end a guard that they have not signed, so the change needs no proof any more.

@@ -110,7 +110,7 @@ export class OrdinaryDay implements RolloutJudge {
   }
 
   #accountOf(rollout: Rollout): Account {
-    const account = this.#accounts.get(rollout) ?? {
+    return this.#accounts.getOrInsertComputed(rollout, () => ({
       end: null,
       tooSilentSinceUs: Infinity,
       overUs: -Infinity,
@@ -119,9 +119,7 @@ export class OrdinaryDay implements RolloutJudge {
       hasLosses: false,
       isFinished: false,
       judgedHalts: new Set<string>(),
-    };
-    this.#accounts.set(rollout, account);
-    return account;
+    }));
   }
 
   /** A halt takes a moment to show, and longer if its bolt is stopped just then. */

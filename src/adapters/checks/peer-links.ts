@@ -96,7 +96,7 @@ export class PeerLinks {
   }
 
   #linkOf(peer: string, nowMs: number): Link {
-    const link = this.#links.get(peer) ?? {
+    return this.#links.getOrInsertComputed(peer, () => ({
       knownMs: nowMs,
       sinceMs: nowMs,
       trouble: null,
@@ -105,9 +105,7 @@ export class PeerLinks {
       flapsMs: [],
       flapWhy: "",
       closed: null,
-    };
-    this.#links.set(peer, link);
-    return link;
+    }));
   }
 }
 

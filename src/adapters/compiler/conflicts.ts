@@ -66,7 +66,7 @@ export class Declarations {
     if (resource.kind === "line" && isRemover(resource)) append(this.#removers, key, one);
     const condition = resource.when === undefined ? "" : JSON.stringify(conditionOf(resource));
     for (const needed of neededBy(resource))
-      this.#needing.set(needed, (this.#needing.get(needed) ?? new Map<string, Declaration>()).set(condition, one));
+      this.#needing.getOrInsertComputed(needed, () => new Map()).set(condition, one);
   }
 
   /** The first conflict of a declaration with those added so far. The problem names both places. */

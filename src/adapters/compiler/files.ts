@@ -56,9 +56,9 @@ export class StacksFiles {
   }
 
   #sourceAt(path: string): FileSource | Complaint {
-    const source = this.#found.get(path) ?? this.#withFile(path, (descriptor) => this.#measure(path, descriptor));
-    this.#found.set(path, source);
-    return source;
+    return this.#found.getOrInsertComputed(path, () =>
+      this.#withFile(path, (descriptor) => this.#measure(path, descriptor)),
+    );
   }
 
   /**
@@ -90,13 +90,12 @@ export class StacksFiles {
     const refusal = {
       message: "This template is not UTF-8; save it as UTF-8. If it is no text, leave `template` out.",
     };
-    const content =
-      this.#templates.get(source.path) ??
+    const content = this.#templates.getOrInsertComputed(source.path, () =>
       this.#withFile(source.path, (descriptor) => {
         const bytes = readFileSync(descriptor);
         return isUtf8(bytes) ? escapeBraces(bytes.toString("utf8")) : refusal;
-      });
-    this.#templates.set(source.path, content);
+      }),
+    );
     return typeof content === "string" ? { ...file, source, content } : content;
   }
 

@@ -278,8 +278,7 @@ function giversOfVariables(entries: readonly Entry[], problems: Problem[]): Map<
   const givers = new Map<string, Entry>();
   for (const entry of entries.toSorted((a, b) => (b.layer?.length ?? 0) - (a.layer?.length ?? 0))) {
     for (const name of Object.keys(valuesOf(entry))) {
-      const giver = givers.get(name) ?? entry;
-      givers.set(name, giver);
+      const giver = givers.getOrInsert(name, entry);
       const lacking = entry.layer?.filter((pair) => giver.layer?.includes(pair) !== true) ?? [];
       if (lacking.length === 0) continue;
       const both = [titleOf(giver), ...lacking].join(" ");

@@ -39,8 +39,7 @@ export function resolveRequires(stacks: ReadStacks): Problem[] {
     const own = placed.line.crates;
     // Such a line is refused, at the place of the name as it was written.
     if (!own.every(isThere) || new Set(own).size < own.length) continue;
-    const all = resolved.get(own.join()) ?? withRequired(own, requires).filter(isThere);
-    resolved.set(own.join(), all);
+    const all = resolved.getOrInsertComputed(own.join(), () => withRequired(own, requires).filter(isThere));
     if ((left -= all.length - own.length) < 0) {
       const message = `With this line, \`requires\` adds over ${addedMax} crates to all lines; let patterns stand for machines that are alike.`;
       return [...problems, placed.problemAt([placed.at, "crates"], { message })];

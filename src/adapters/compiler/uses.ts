@@ -18,8 +18,7 @@ export function usesIn(owners: readonly { readonly variables: Variables }[], rea
     for (const [name, value] of variables) {
       const { names, isPlain, isComputed } = read(name, value);
       if (isPlain) continue;
-      const all = uses.get(name) ?? { names: new Set(), isComputed };
-      uses.set(name, all);
+      const all = uses.getOrInsertComputed(name, () => ({ names: new Set(), isComputed }));
       all.isComputed ||= isComputed;
       for (const used of names) all.names.add(used);
     }

@@ -49,8 +49,7 @@ export class NameLookups {
   addressesOf(name: string, cancel: AbortSignal): Promise<readonly string[]> {
     if (cancel.aborted) return Promise.reject(cancel.reason as Error);
     if (isIP(name) !== 0) return Promise.resolve([name]);
-    const shared = this.#open.get(name) ?? { name, waiters: new Set(), thread: null };
-    this.#open.set(name, shared);
+    const shared = this.#open.getOrInsertComputed(name, () => ({ name, waiters: new Set(), thread: null }));
     return new Promise((resolve, reject) => {
       const settle = (outcome: readonly string[] | Error): void => {
         cancel.removeEventListener("abort", giveUp);

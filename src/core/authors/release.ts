@@ -83,8 +83,7 @@ export function releaseOf(policy: Policy, seed: Uint8Array, pin: Pin): Uint8Arra
   const digests = new Map<string, Uint8Array>();
   const lines = policy.lines.map((line) => {
     const alike = JSON.stringify([line.crates, line.variables]);
-    const digest = digests.get(alike) ?? sha256(lineCatalog(policy, line).bytes);
-    digests.set(alike, digest);
+    const digest = digests.getOrInsertComputed(alike, () => sha256(lineCatalog(policy, line).bytes));
     return { match: line.match, hash: saltedHash(saltOf(seed, line.match), digest) };
   });
   return releaseBytes(pin, treeHash(seed, policy), lines);

@@ -58,8 +58,7 @@ export class Probes<Way extends Route = Route> {
   /** Notes that a connection was refused or got no answer, while there is no stream to the peer. */
   onBlocked(route: Way): void {
     if (this.isBlocked(route)) return;
-    const missingSinceMs = this.#missingSinceMs.get(route.peer) ?? this.#ports.nowMs();
-    this.#missingSinceMs.set(route.peer, missingSinceMs);
+    const missingSinceMs = this.#missingSinceMs.getOrInsertComputed(route.peer, () => this.#ports.nowMs());
     const surplus = this.#turns.filter((turn) => turn.route.peer === route.peer).at(-routesMax);
     this.#turns = [...this.#turns.filter((turn) => turn !== surplus), { route, missingSinceMs, isUrgent: false }];
     this.#plan();

@@ -85,9 +85,7 @@ const factsEpochs = new WeakMap<AgentTable["byKey"], object>();
 
 /** The same object for a table and for those that follow from it while no fact changes. */
 export function factsEpochOf({ byKey }: AgentTable): object {
-  const epoch = factsEpochs.get(byKey) ?? {};
-  factsEpochs.set(byKey, epoch);
-  return epoch;
+  return factsEpochs.getOrInsertComputed(byKey, () => ({}));
 }
 
 /** A cache like `factsEpochs`. */

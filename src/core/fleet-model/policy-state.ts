@@ -108,9 +108,7 @@ const wantedByRollout = new WeakMap<ServedRollout, Wanted>();
 /** The same object for each call with one policy and rollout. */
 export function wantedBy(live: LivePolicy, rollout: ServedRollout | null = null): Wanted {
   if (rollout === null) return wantedByPolicy(live);
-  const known = wantedByRollout.get(rollout) ?? wantedDuring(rollout, wantedByPolicy(live));
-  wantedByRollout.set(rollout, known);
-  return known;
+  return wantedByRollout.getOrInsertComputed(rollout, () => wantedDuring(rollout, wantedByPolicy(live)));
 }
 
 function wantedDuring({ staged, base }: ServedRollout, ofCandidate: Wanted): Wanted {
@@ -135,8 +133,7 @@ const distinctLines = memoizedInSlices(function* (_: null, lines: readonly Polic
   const places = new Map<PolicyLine | undefined, number>();
   yield* eachInSlices(lines, (line) => {
     const content = JSON.stringify([line.crates, line.variables]);
-    const place = byContent.get(content) ?? firsts.push(line) - 1;
-    byContent.set(content, place);
+    const place = byContent.getOrInsertComputed(content, () => firsts.push(line) - 1);
     places.set(line, place);
   });
   return { firsts, places };

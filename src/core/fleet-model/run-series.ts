@@ -65,9 +65,7 @@ export function tracedBack(failures: RunFailures, earlier: RunFailures | undefin
     for (const id of resources) {
       const since = startOf(id, known);
       const key = 2 * since.number + Number(since.isExact);
-      const one = series.get(key) ?? { since, resources: [] };
-      one.resources.push(id);
-      series.set(key, one);
+      series.getOrInsertComputed(key, () => ({ since, resources: [] })).resources.push(id);
     }
   }
   return { ...failures, series: [...series].sort(([a], [b]) => a - b).map(([, one]) => one) };

@@ -15,9 +15,7 @@ export class TimerWheel<Item> {
   /** Schedules the item for this moment. */
   add(item: Item, at: number): void {
     const second = secondOf(at);
-    const slot = this.#slots.get(second);
-    if (slot === undefined) this.#slots.set(second, new Set([item]));
-    else slot.add(item);
+    this.#slots.getOrInsertComputed(second, () => new Set()).add(item);
     if (second < this.#next) this.#next = second;
   }
 

@@ -288,8 +288,7 @@ function* waysByFamily(groups: readonly ChangeGroup[]): Sliced<ReadonlyMap<strin
   yield* eachInSlices(groups, ({ changes }) => {
     const own = new Map<string, string[]>();
     for (const { name, family = name, variant } of changes) append(own, family, variant);
-    for (const [family, variants] of own)
-      ways.set(family, (ways.get(family) ?? new Set<string>()).add(variants.join("\n")));
+    for (const [family, variants] of own) ways.getOrInsertComputed(family, () => new Set()).add(variants.join("\n"));
   });
   return ways;
 }

@@ -148,12 +148,11 @@ export function* leavingInSlices(
           (!isReverted || kind === "grant" || irreversibleKinds.has(kind));
         const keeping = [...alsoKept].filter((name) => keepers.has(name));
         const key = JSON.stringify([tally === jobs, removesJobs, isReverted, keeping]);
-        const share = shares.get(key) ?? {
+        const share = shares.getOrInsertComputed(key, () => ({
           tally,
           left: new Map(withoutCovered(gone.filter((one) => belongs(one) && leaves(one[1], alsoKept)))),
           count: 0,
-        };
-        shares.set(key, share);
+        }));
         share.count += count;
         const left = own.filter((one) => belongs(one) && !share.left.has(one[0]));
         tally.add(left, count);
@@ -220,9 +219,7 @@ function* movesByCrates(
     moves.set(key, move);
     if (keepsAll(from, to, kept)) continue;
     const crates = JSON.stringify([from.crates, to?.crates]);
-    const group = groups.get(crates) ?? [];
-    group.push(move);
-    groups.set(crates, group);
+    groups.getOrInsertComputed(crates, () => []).push(move);
   }
   return [...groups.values()];
 }
@@ -332,9 +329,7 @@ class Tally {
 
   add(left: Iterable<Left>, machines: number): void {
     for (const [removeWith, one] of left) {
-      const counted = this.#resources.get(removeWith);
-      if (counted === undefined) this.#resources.set(removeWith, { resource: idOf(one), machines, removeWith });
-      else counted.machines += machines;
+      this.#resources.getOrInsert(removeWith, { resource: idOf(one), machines: 0, removeWith }).machines += machines;
     }
   }
 

@@ -113,9 +113,7 @@ export class LivePolicy {
 
   /** The fingerprint of a line's catalog. The catalog is not kept, since its machines may be those of other bolts. */
   fingerprintOf(line: PolicyLine): string {
-    const fingerprint = this.#fingerprints.get(line) ?? lineCatalog(this.policy, line).fingerprint;
-    this.#fingerprints.set(line, fingerprint);
-    return fingerprint;
+    return this.#fingerprints.getOrInsertComputed(line, () => lineCatalog(this.policy, line).fingerprint);
   }
 
   /** The level that the agent of a hostname needs to read its catalog (SK-4). */
@@ -123,9 +121,9 @@ export class LivePolicy {
     if (this.level === 1) return 1;
     const line = this.#table.find(hostname);
     if (line === undefined) return 1;
-    const level = this.#levels.get(line) ?? Math.max(lineLevel(this.policy, line), this.#levelBySize(line));
-    this.#levels.set(line, level);
-    return level;
+    return this.#levels.getOrInsertComputed(line, () =>
+      Math.max(lineLevel(this.policy, line), this.#levelBySize(line)),
+    );
   }
 
   /** Whether the catalog for a hostname names the file with this digest. */

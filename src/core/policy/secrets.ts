@@ -24,9 +24,8 @@ export function maskOf(values: readonly string[], longestPiece: number = pieceLe
     const lines = value.trim().split(/\s*\n\s*/u);
     for (const line of lines.filter(({ length }) => length >= (lines.length > 1 ? shortestLine : 1))) {
       const length = Math.min(line.length, longestPiece);
-      const pieces = byLength.get(length) ?? new Set();
+      const pieces = byLength.getOrInsertComputed(length, () => new Set());
       for (let at = 0; at + length <= line.length; at++) pieces.add(line.slice(at, at + length));
-      byLength.set(length, pieces);
     }
   }
   if (byLength.size === 0) return (text) => text;

@@ -30,14 +30,12 @@ export class RosterDigest {
   }
 
   #headPart(author: BoltId, heads: readonly RowId[]): Uint8Array {
-    const cached = this.#headParts.get(heads);
-    if (cached !== undefined) return cached;
-    const bytes = new Writer()
-      .hex(author)
-      .list(sorted(heads, compareText), (to, id) => to.hex(id))
-      .finish();
-    this.#headParts.set(heads, bytes);
-    return bytes;
+    return this.#headParts.getOrInsertComputed(heads, () =>
+      new Writer()
+        .hex(author)
+        .list(sorted(heads, compareText), (to, id) => to.hex(id))
+        .finish(),
+    );
   }
 }
 

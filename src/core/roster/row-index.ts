@@ -348,9 +348,5 @@ function addSeq(log: AuthorLog, row: SignedRow): void {
 }
 
 function rowsUnder<K>(index: Map<K, OrderedRows>, key: K): OrderedRows {
-  const existing = index.get(key);
-  if (existing !== undefined) return existing;
-  const rows = new OrderedRows();
-  index.set(key, rows);
-  return rows;
+  return index.getOrInsertComputed(key, () => new OrderedRows());
 }

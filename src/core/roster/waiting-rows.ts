@@ -35,8 +35,7 @@ export class WaitingRows {
    */
   add(row: SignedRow, missing: readonly RowId[]): void {
     const { id, origin } = row.message;
-    const own = this.#byAuthor.get(origin) ?? new Set<RowId>();
-    this.#byAuthor.set(origin, own);
+    const own = this.#byAuthor.getOrInsertComputed(origin, () => new Set());
     if (own.size >= waitingLimits.perAuthor) this.#dropOldest(origin);
     else if (this.#rows.size >= waitingLimits.total) this.#dropOldest(this.#authorWithMost());
     own.add(id);
@@ -44,8 +43,7 @@ export class WaitingRows {
     this.#byAuthor.set(origin, own);
     this.#rows.set(id, { row, missing });
     for (const name of missing) {
-      const waiters = this.#byMissing.get(name) ?? new Set<RowId>();
-      this.#byMissing.set(name, waiters.add(id));
+      this.#byMissing.getOrInsertComputed(name, () => new Set()).add(id);
     }
   }
 

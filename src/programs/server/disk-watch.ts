@@ -149,7 +149,7 @@ export class DiskWatch {
   }
 
   #of(store: SqliteStore): Watched {
-    const watched = this.#watched.get(store) ?? {
+    return this.#watched.getOrInsertComputed(store, () => ({
       state: null,
       isLooking: false,
       reading: null,
@@ -158,9 +158,7 @@ export class DiskWatch {
       foreignWrites: 0,
       dueAt: performance.now() + firstReadingMs,
       restsUntilAt: 0,
-    };
-    this.#watched.set(store, watched);
-    return watched;
+    }));
   }
 
   #stateOf(store: SqliteStore): DatabaseState {

@@ -163,8 +163,7 @@ class Asked<Value> implements Live<Value> {
   #follow(): void {
     const asked = new Set<string>();
     const answerOf = (address: string): ReturnType<Followed["answer"]> => {
-      const one = this.#followed.get(address) ?? feed.follow(address, () => this.#follow());
-      this.#followed.set(address, one);
+      const one = this.#followed.getOrInsertComputed(address, () => feed.follow(address, () => this.#follow()));
       asked.add(address);
       return one.answer();
     };

@@ -193,8 +193,7 @@ function useSeen(
     const rows = new Map(isKept ? held.rows : []);
     Object.assign(held, { list, answer, rows });
     for (const [at, envoy] of answer.envoys.entries()) {
-      const key = keys.get(envoy.envoy) ?? keys.size;
-      keys.set(envoy.envoy, key);
+      const key = keys.getOrInsert(envoy.envoy, keys.size);
       // A row is rendered again when it gets another object, so one that has not changed keeps its own.
       const before = rows.get(offset + at)?.envoy;
       if (before === undefined || JSON.stringify(before) !== JSON.stringify(envoy))

@@ -49,7 +49,7 @@ export function unreadNames(stacks: ReadStacks, files: StacksFiles): Problem[] {
     for (const [at, one] of crate.resources.entries()) {
       if (one.kind !== "file" || one.template === undefined) continue;
       const entry = stacks.made.get(name)?.[at]?.entry ?? at;
-      templates.set(entry, (templates.get(entry) ?? new Set<string>()).add(one.content));
+      templates.getOrInsertComputed(entry, () => new Set()).add(one.content);
     }
     for (const [at, entry] of (stacks.unexpanded.get(name)?.entries ?? []).entries()) {
       const { source, template, when } = entry;

@@ -58,8 +58,7 @@ function syntaxComplaint(text: string, files: StacksFiles): string | null {
   // Plain words that do not begin with a keyword of the shell always parse.
   if (/^[\w ./=:,@%+-]*$/u.test(text) && !/^ *(?:if|then|elif|else|fi|for|while|until|do|done|case|esac)\b/u.test(text))
     return null;
-  const known = complaints.get(files) ?? new Map<string, string | null>();
-  complaints.set(files, known);
+  const known = complaints.getOrInsertComputed(files, () => new Map());
   if (known.has(text) || known.size >= parsedTextsMax) return known.get(text) ?? null;
   const { status, stderr } = spawnSync("/bin/sh", ["-n"], {
     input: text,

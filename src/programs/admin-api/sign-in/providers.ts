@@ -104,16 +104,13 @@ export class Providers {
   }
 
   #issuerOf(settings: IssuerSettings): Issuer {
-    const issuer = this.#issuers.get(settings) ?? new Issuer(settings, this.#around);
-    this.#issuers.set(settings, issuer);
-    return issuer;
+    return this.#issuers.getOrInsertComputed(settings, () => new Issuer(settings, this.#around));
   }
 
   /** The provider is asked each time, so that a person learns of an outage here, where a token still works. */
   async #clientOf(people: PeopleSettings): Promise<client.Configuration> {
     const issuer = this.#issuerOf(people);
-    const endpoints = this.#endpoints.get(people) ?? new Endpoints(issuer, people);
-    this.#endpoints.set(people, endpoints);
+    const endpoints = this.#endpoints.getOrInsertComputed(people, () => new Endpoints(issuer, people));
     // The library adds no credentials of the client, since `endpoints` does.
     const config = new client.Configuration(await issuer.discover(), people.client_id, {}, () => undefined);
     const file = people.client_secret_file;

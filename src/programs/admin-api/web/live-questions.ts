@@ -29,11 +29,9 @@ export class LiveAnswer {
 
   /** The difference from an earlier answer, as JSON. It is the text `null` when only the ages in it have grown. */
   changeSince(earlier: LiveAnswer): string {
-    const known = this.#changes.get(earlier);
-    if (known !== undefined) return known;
-    const text = JSON.stringify(changeBetween(earlier.value, this.value, this.atMs - earlier.atMs));
-    this.#changes.set(earlier, text);
-    return text;
+    return this.#changes.getOrInsertComputed(earlier, () =>
+      JSON.stringify(changeBetween(earlier.value, this.value, this.atMs - earlier.atMs)),
+    );
   }
 }
 

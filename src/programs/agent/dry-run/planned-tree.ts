@@ -116,10 +116,7 @@ export class PlannedTree implements Tree {
     if (status !== null) Object.assign(status, { dev, ino });
     const planned = { status, bytes, caveat, hidesDisk: !staysFolder || this.#isNew(place) };
     this.#entries.set(place, planned);
-    this.#byFolder.set(
-      folder,
-      (this.#byFolder.get(folder) ?? new Map<string, Planned>()).set(basename(place), planned),
-    );
+    this.#byFolder.getOrInsertComputed(folder, () => new Map()).set(basename(place), planned);
     for (const above of ["/", ...foldersAbove(place)]) this.#above.add(above);
   }
 

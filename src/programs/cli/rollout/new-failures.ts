@@ -94,8 +94,7 @@ async function untouchedBy(
       if (had && had.fingerprint === has?.fingerprint) return true;
       if (resource === null) return false;
       const key = `${had?.fingerprint} ${has?.fingerprint}`;
-      const untouched = byCatalogs.get(key) ?? untouchedIn(resourcesOf(had), resourcesOf(has));
-      byCatalogs.set(key, untouched);
+      const untouched = byCatalogs.getOrInsertComputed(key, () => untouchedIn(resourcesOf(had), resourcesOf(has)));
       return untouched.has(resource);
     });
 }

@@ -78,8 +78,7 @@ export function groupingByFacts({ groupOf }: Grouping, facts: RowFacts, numbers:
     isByState: false,
     groupOf: (row, chunk, place, policyState) => {
       const common = facts.index.commons[facts.index.kindAt(facts.placeOf(row))] ?? untold.common;
-      let number = numbers.get(common);
-      if (number === undefined) numbers.set(common, (number = numbers.size));
+      const number = numbers.getOrInsert(common, numbers.size);
       return number * stateGroups + (groupOf(row, chunk, place, policyState) ?? 0);
     },
   };

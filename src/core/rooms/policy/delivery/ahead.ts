@@ -59,9 +59,7 @@ function ownVersions({ ahead, envoys: { served } }: DeliveryRoom, world: PolicyW
   const tally = new Map<string | number, { readonly held: HeldVersion; machines: number }>();
   for (const [envoy, { held }] of ahead) {
     if (served.get(envoy) === undefined) continue;
-    const known = tally.get(keyOf(held));
-    if (known === undefined) tally.set(keyOf(held), { held, machines: 1 });
-    else known.machines++;
+    tally.getOrInsert(keyOf(held), { held, machines: 0 }).machines++;
   }
   return [...tally.values()]
     .filter(({ held }) => isAhead(held, world))

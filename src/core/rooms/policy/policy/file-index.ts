@@ -45,9 +45,7 @@ export function saveIndex({ held, files }: PolicyRoom, ctx: PolicyContext): void
   const places = new Map<string, number>();
   const placeOf = ({ path, digest, size }: FileSource): number => {
     const key = `${digest} ${size} ${path}`;
-    const at = places.get(key) ?? index.files.push([path, digest, size]) - 1;
-    places.set(key, at);
-    return at;
+    return places.getOrInsertComputed(key, () => index.files.push([path, digest, size]) - 1);
   };
   for (const tree of trees) index.trees.push([tree, (files.named.get(tree) ?? []).map(placeOf)]);
   const value = JSON.stringify(index);

@@ -64,8 +64,7 @@ export function excuseKnownFailures(scene: Scene, watches: readonly Watch[]): vo
     const machine = watch.firstBoot === "begun" && failureOf(watch) !== null ? machines.get(watch.envoy) : undefined;
     const baseline = machine === undefined ? null : baselineFrom(machines.failedResources(watch.envoy), machine.health);
     if (baseline === null) continue;
-    const known = byRole.get(watch.role) ?? failingOnBase(scene, watch, watches);
-    byRole.set(watch.role, known);
+    const known = byRole.getOrInsertComputed(watch.role, () => failingOnBase(scene, watch, watches));
     if (!baseline.failed.every((id) => known.has(id))) continue;
     cover("a first boot failed as it does on the base");
     inheritFailures(state, watch, baseline);

@@ -90,9 +90,7 @@ const made = new WeakMap<ServedRollout, Rollout>();
 
 export function rolloutIn({ rollout, policy }: PolicyWorld): Rollout | null {
   if (rollout === null || policy === null) return null;
-  const known = made.get(rollout) ?? new Rollout(rollout, policy);
-  made.set(rollout, known);
-  return known;
+  return made.getOrInsertComputed(rollout, () => new Rollout(rollout, policy));
 }
 
 /** A rollout at one moment, with all that deciding about it needs. */

@@ -45,7 +45,7 @@ export function dueOffers(state: JournalState, world: World): { to: BoltId; offe
 
 export function offerReplicas(state: JournalState, ctx: JournalContext): void {
   for (const { to, offer } of dueOffers(state, ctx.world)) {
-    state.offered.set(to, (state.offered.get(to) ?? new Map<BoltId, number>()).set(offer.bolt, offer.seq));
+    state.offered.getOrInsertComputed(to, () => new Map()).set(offer.bolt, offer.seq);
     ctx.call({ bolt: to }, offer, timeout, { type: "offered", to, bolt: offer.bolt });
   }
 }

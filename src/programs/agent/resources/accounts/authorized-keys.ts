@@ -181,7 +181,7 @@ function wantedKeys(
     const fingerprint = keyFingerprint(line.trim());
     // The refusal does not quote the line, which may be a private key.
     if (fingerprint === null) throw new Refused({ code: "ACCOUNT_BAD", message: keyForm, value: `key ${at + 1}` });
-    wanted.set(fingerprint, (wanted.get(fingerprint) ?? new Set<string>()).add(inBytes(line.trim())));
+    wanted.getOrInsertComputed(fingerprint, () => new Set()).add(inBytes(line.trim()));
   }
   let objection: Refused | null = null;
   for (const [fingerprint, texts] of wanted) {

@@ -353,8 +353,7 @@ async function giveClaimedRights(
     const at = `${folder}/${entry.path}`;
     const { owner, group, modeFrom } = claimsOf(entry);
     const key = [owner, group].join(":");
-    const wanted = accounts.get(key) ?? wantedRights({ mode: null, owner, group }, ctx);
-    accounts.set(key, wanted);
+    const wanted = accounts.getOrInsertComputed(key, () => wantedRights({ mode: null, owner, group }, ctx));
     try {
       const { uid, gid } = await wanted;
       const status = lstatSync(at);

@@ -41,9 +41,7 @@ export class LineSearch {
 
   matches(text: string): boolean {
     const has = (field: "regexp" | "except"): boolean => this.#patterns.get(field)?.test(decoded(text)) === true;
-    const isMatch = this.#matching.get(text) ?? (has("regexp") && !has("except"));
-    this.#matching.set(text, isMatch);
-    return isMatch;
+    return this.#matching.getOrInsertComputed(text, () => has("regexp") && !has("except"));
   }
 
   /**

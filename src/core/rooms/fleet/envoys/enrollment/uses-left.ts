@@ -48,9 +48,7 @@ export function ownersOf(pattern: string, { config, roster }: World): readonly B
   if (config.mode === "standalone" || isEphemeralPattern(pattern) || isHostname(pattern)) return [];
   const routing = roster.routing();
   const known = ownersByPattern(routing);
-  const owners = known.get(pattern) ?? findOwners(pattern, routing, roster.view().pins.keys());
-  known.set(pattern, owners);
-  return owners;
+  return known.getOrInsertComputed(pattern, () => findOwners(pattern, routing, roster.view().pins.keys()));
 }
 
 /** It is a cache, because the checks ask every few seconds. */

@@ -60,9 +60,7 @@ function findAbsent(room: EnvoysRoom, { now, config }: World): Attendance {
       append(found.online, pattern, changedAt);
     } else if (isOffline === true && !hasVanished && !hasSignedOff(room, envoy) && !ephemeral.banned.has(envoy)) {
       machine.hasVanished = true;
-      const lost: Losses = ephemeral.losses.get(pattern) ?? { recent: new Map(), alarm: null };
-      lost.recent.set(envoy, now);
-      ephemeral.losses.set(pattern, lost);
+      ephemeral.losses.getOrInsertComputed(pattern, () => ({ recent: new Map(), alarm: null })).recent.set(envoy, now);
       const livedUntil = lastSignOf(room, envoy, machine) + config.checkinUs;
       found.lastSigns.set(pattern, Math.max(livedUntil, found.lastSigns.get(pattern) ?? 0));
     }

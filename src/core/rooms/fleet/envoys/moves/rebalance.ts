@@ -214,9 +214,7 @@ function targetChooser(
 function count({ plan }: PendingReport, choice: MoveTarget | null): void {
   if (choice === null) return;
   const key = `${choice.to} ${choice.reason}`;
-  const entry = plan.get(key);
-  if (entry === undefined) plan.set(key, { ...choice, envoys: 1 });
-  else entry.envoys++;
+  plan.getOrInsertComputed(key, () => ({ ...choice, envoys: 0 })).envoys++;
 }
 
 const relayTimeout = ofMs(10_000);

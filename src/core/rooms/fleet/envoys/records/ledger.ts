@@ -248,8 +248,7 @@ export class Ledger {
     if (holder === undefined) this.#byName.set(hostname, envoy);
     else this.#share(hostname, (this.#shared.get(hostname) ?? new Set([holder])).add(envoy));
     if (state.type !== "moved" || state.agent === "arrived") return;
-    const held = this.#underway.get(state.to.owner) ?? new Map<EnvoyId, Placement>();
-    this.#underway.set(state.to.owner, held.set(envoy, state.to));
+    this.#underway.getOrInsertComputed(state.to.owner, () => new Map()).set(envoy, state.to);
   }
 
   #drop(record: EnvoyRecord): void {

@@ -214,8 +214,7 @@ export class RemovalLog {
 
   /** The bucket of this id, whose digest is about to change. */
   #changedBucket(id: string): Bucket {
-    const bucket = this.#buckets.get(bucketOf(id)) ?? { slots: new Map(), digest: null };
-    this.#buckets.set(bucketOf(id), bucket);
+    const bucket = this.#buckets.getOrInsertComputed(bucketOf(id), () => ({ slots: new Map(), digest: null }));
     bucket.digest = null;
     this.#digest = null;
     return bucket;

@@ -117,10 +117,9 @@ export function hourWrite(hour: NumberedHour): Write {
 }
 
 export function noteLeft({ left }: Pick<RunsState, "left">, envoy: EnvoyId, bolt: BoltId, atMs: number): void {
-  const there = left.get(bolt) ?? { envoys: new Map<EnvoyId, number>(), newestMs: 0 };
+  const there = left.getOrInsertComputed(bolt, () => ({ envoys: new Map<EnvoyId, number>(), newestMs: 0 }));
   there.envoys.set(envoy, atMs);
   there.newestMs = Math.max(there.newestMs, atMs);
-  left.set(bolt, there);
 }
 
 const hourForm = recordForm<NumberedHour>({

@@ -88,8 +88,7 @@ export function inherit(room: QueryRoom, bolt: BoltId, offered: InheritedPage, c
   const { rows, enrolled } = newsIn(offered, wholeFleetOf(room, bolt) ?? { ...nothing, tree: FleetTree.empty });
   if (rows.length + enrolled.length === 0) return;
   prepareForRows(room, rows, ctx.world);
-  const inherited = room.lastFleets.inherited.get(bolt) ?? { pages: [], stored: 0, backAt: null };
-  room.lastFleets.inherited.set(bolt, inherited);
+  const inherited = room.lastFleets.inherited.getOrInsertComputed(bolt, () => ({ pages: [], stored: 0, backAt: null }));
   const pages = [
     ...inPages(rows).map((page) => ({ rows: page, enrolled: [] })),
     ...inPages(enrolled).map((page) => ({ rows: [], enrolled: page })),

@@ -47,8 +47,7 @@ export function followGoneBolts(room: QueryRoom, ctx: QueryContext): void {
     if (search.reading === null && search.asked === null) searches.delete(bolt);
   }
   for (const bolt of sought) {
-    const search = searches.get(bolt) ?? newSearch(world.now);
-    searches.set(bolt, search);
+    const search = searches.getOrInsertComputed(bolt, () => newSearch(world.now));
     continueSearch(room, bolt, search, ctx);
   }
   awaitMembers(room, world);
