@@ -82,5 +82,6 @@ function textOf(path: string): string {
 
 /** Matches the text wherever the formatter breaks its lines. */
 export function anySpacing(text: string): RegExp {
-  return new RegExp(text.replaceAll(/[$()*+.?[\\\]^{|}]/gu, "\\$&").replaceAll(/\s+/gu, "\\s+"), "u");
+  const words = text.split(/\s+/u).map((word) => RegExp.escape(word));
+  return new RegExp(words.join("\\s+"), "u");
 }

@@ -4,10 +4,9 @@ import {
   chmodSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
+  mkdtempDisposableSync,
   readFileSync,
   renameSync,
-  rmSync,
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
@@ -70,16 +69,13 @@ export function sourceText({ checkout }: Build, path: string): string {
 export function cached(path: string, fill: (folder: string) => void): string {
   if (existsSync(path)) return path;
   mkdirSync(dirname(path), { recursive: true });
-  const aside = mkdtempSync(`${path}.new-`);
-  try {
-    fill(aside);
-    // Tests start a fetched Node as other users too.
-    chmodSync(aside, 0o755);
-    if (!existsSync(path)) renameSync(aside, path);
-    return path;
-  } finally {
-    rmSync(aside, { recursive: true, force: true });
-  }
+  using temporary = mkdtempDisposableSync(`${path}.new-`);
+  const aside = temporary.path;
+  fill(aside);
+  // Tests start a fetched Node as other users too.
+  chmodSync(aside, 0o755);
+  if (!existsSync(path)) renameSync(aside, path);
+  return path;
 }
 
 /** Runs tar in a folder, with nothing of this machine or this moment in the archive. */

@@ -1,5 +1,14 @@
 /** Makes the files of a release. They appear together, or not at all. */
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import { agentFileName, type Processor } from "../programs/admin-api/bootstrap/agent-files.ts";
 import { makeAgentPackage } from "../programs/server/agent-package.ts";
@@ -34,21 +43,18 @@ export async function makeRelease(options: ReleaseOptions): Promise<void> {
   if (options.parts.includes("image")) runTool(["umoci", "--version"], "/", "apt install umoci, or name other --parts");
   const key = options.sign === undefined ? null : findSigningKey(options.sign);
   mkdirSync(dirname(options.out), { recursive: true });
-  const work = mkdtempSync(`${options.out}.new-`);
-  try {
-    // The programs are copied, because a checkout builds them anew whenever a source changes.
-    const run = join(work, "run");
-    const out = join(work, "out");
-    cpSync(options.run, run, { recursive: true });
-    put(join(work, "package.json"), '{ "type": "module" }');
-    const version = readFileSync(join(run, "VERSION"), "utf8").trim();
-    await makeFiles({ ...options, run, out, work, version, time: timeOf(version), maintainer: maintainerOf(key) }, key);
-    requireReplaceable(options.out);
-    rmSync(options.out, { recursive: true, force: true });
-    renameSync(out, options.out);
-  } finally {
-    rmSync(work, { recursive: true, force: true });
-  }
+  using temporary = mkdtempDisposableSync(`${options.out}.new-`);
+  const work = temporary.path;
+  // The programs are copied, because a checkout builds them anew whenever a source changes.
+  const run = join(work, "run");
+  const out = join(work, "out");
+  cpSync(options.run, run, { recursive: true });
+  put(join(work, "package.json"), '{ "type": "module" }');
+  const version = readFileSync(join(run, "VERSION"), "utf8").trim();
+  await makeFiles({ ...options, run, out, work, version, time: timeOf(version), maintainer: maintainerOf(key) }, key);
+  requireReplaceable(options.out);
+  rmSync(options.out, { recursive: true, force: true });
+  renameSync(out, options.out);
 }
 
 async function makeFiles(build: Build & ReleaseOptions, key: SigningKey | null): Promise<void> {

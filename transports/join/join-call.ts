@@ -66,7 +66,7 @@ function notSent(why: "late" | "unreachable" | "wrong-identity"): Extract<Carrie
 
 /** Accepts only https without user and password. The path of the URL is never used (T9). */
 function urlOf(text: string): URL | undefined {
-  const url = URL.canParse(text) ? new URL(text) : undefined;
+  const url = URL.parse(text);
   return url?.protocol === "https:" && url.username === "" && url.password === "" ? url : undefined;
 }
 

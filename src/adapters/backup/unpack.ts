@@ -82,12 +82,8 @@ export async function checkUnpacked(folder: string): Promise<Checked> {
 async function findDamaged(folder: string): Promise<string[]> {
   const found: string[] = [];
   for (const name of existsSync(folder) ? readdirSync(folder) : []) {
-    const file = await open(join(folder, name));
-    try {
-      if (digestOfOpen(file.fd, Infinity) !== name) found.push(name);
-    } finally {
-      await file.close();
-    }
+    await using file = await open(join(folder, name));
+    if (digestOfOpen(file.fd, Infinity) !== name) found.push(name);
   }
   return found;
 }

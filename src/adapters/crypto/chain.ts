@@ -53,7 +53,7 @@ export function chainOf(pem: string, nowMs: number, otherPem = ""): Chain {
   };
   const above = (chain: Chain, last: X509Certificate): Chain => {
     const issuers = isRoot(last) ? [] : all.filter((one) => !isAmong(one, chain) && hasSigned(one, last));
-    const [best] = issuers.sort((a, b) => rankOf(b) - rankOf(a) || Date.parse(b.validTo) - Date.parse(a.validTo));
+    const [best] = issuers.sort((a, b) => rankOf(b) - rankOf(a) || b.validToDate.getTime() - a.validToDate.getTime());
     return best === undefined ? chain : above([...chain, best], best);
   };
   const first = new X509Certificate(pem);
@@ -77,8 +77,8 @@ export function isAmong({ raw }: X509Certificate, others: readonly X509Certifica
 /** The time in which all of them are valid. */
 export function validityOf(certificates: readonly X509Certificate[]): Validity {
   return {
-    beginsMs: Math.max(...certificates.map(({ validFrom }) => Date.parse(validFrom))),
-    endsMs: Math.min(...certificates.map(({ validTo }) => Date.parse(validTo))),
+    beginsMs: Math.max(...certificates.map((one) => one.validFromDate.getTime())),
+    endsMs: Math.min(...certificates.map((one) => one.validToDate.getTime())),
   };
 }
 

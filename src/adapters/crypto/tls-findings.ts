@@ -26,7 +26,7 @@ export type Certificates = Pick<TlsMaterial, "certPem" | "caPem" | "sans">;
 type Problem = Pick<Finding, "result" | "title" | "says" | "next">;
 
 export function endOf(pem: string): number {
-  return Date.parse(new X509Certificate(pem).validTo);
+  return new X509Certificate(pem).validToDate.getTime();
 }
 
 /** When the server's certificate ends, and when the first CA ends, of those above it or in tls/ca. Unix time in ms. */

@@ -28,12 +28,8 @@ export async function saveInBackground(
     await writeFile(temporary, bytes, { flag: "wx", mode, flush: true });
     if (!isWanted()) return;
     renameSync(temporary, path);
-    const folder = await open(dirname(path), "r");
-    try {
-      await folder.sync();
-    } finally {
-      await folder.close();
-    }
+    await using folder = await open(dirname(path), "r");
+    await folder.sync();
   } catch (caught) {
     if (systemCode(caught) === undefined) throw caught;
   } finally {

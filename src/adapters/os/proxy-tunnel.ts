@@ -19,8 +19,8 @@ export function proxyUrl(written: string): URL {
   // The last @ ends the password. `URL` would stop at a / or # in it, and take a part of the secret for the host.
   const [, scheme = "", user = "", password = "", rest = ""] =
     /^(https?:\/\/)(?:([^:]*)(?::(.*))?@)?([^@]*)$/iu.exec(written) ?? [];
-  if (!URL.canParse(`${scheme}${rest}`)) throw new ProxyFailed("the proxy of this machine is not an http or https URL");
-  const url = new URL(`${scheme}${rest}`);
+  const url = URL.parse(`${scheme}${rest}`);
+  if (url === null) throw new ProxyFailed("the proxy of this machine is not an http or https URL");
   url.username = user;
   url.password = password;
   return url;

@@ -1,5 +1,5 @@
 /** Whether to color, and the meaning of each color. Colors never replace words. */
-import picocolors from "picocolors";
+import { styleText } from "node:util";
 
 /** The modes of `--color` with their help texts. */
 export const colorModes = {
@@ -8,7 +8,9 @@ export const colorModes = {
   never: "plain text",
 } as const;
 export type ColorMode = keyof typeof colorModes;
-export type Tone = "good" | "warning" | "bad" | "quiet" | "heading";
+
+const styles = { good: "green", warning: "yellow", bad: "red", quiet: "dim", heading: "bold" } as const;
+export type Tone = keyof typeof styles;
 export type Paint = (tone: Tone, text: string) => string;
 
 /** Leaves every text as it is. */
@@ -23,13 +25,6 @@ export interface ColorInputs {
 /** `always` and `never` win; `auto` colors terminals, unless NO_COLOR is set or the terminal is dumb. */
 export function paintFor(mode: ColorMode, { isTerminal, environment }: ColorInputs): Paint {
   const isUnwanted = (environment["NO_COLOR"] ?? "") !== "" || environment["TERM"] === "dumb";
-  const colors = picocolors.createColors(mode === "always" || (mode === "auto" && isTerminal && !isUnwanted));
-  const by: Readonly<Record<Tone, (text: string) => string>> = {
-    good: colors.green,
-    warning: colors.yellow,
-    bad: colors.red,
-    quiet: colors.dim,
-    heading: colors.bold,
-  };
-  return (tone, text) => by[tone](text);
+  if (mode === "never" || (mode === "auto" && (!isTerminal || isUnwanted))) return withoutColor;
+  return (tone, text) => styleText(styles[tone], text, { validateStream: false });
 }

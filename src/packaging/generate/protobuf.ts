@@ -1,5 +1,5 @@
 /** The TypeScript for the .proto files, made by Debian's protoc with the generator in node_modules. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync, readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runTool } from "../build.ts";
@@ -10,16 +10,13 @@ export const protoFolders = ["src/core/wire", "transports/grpc"];
 /** The texts of the generated files, by their paths in the checkout. */
 export function protobufFiles(protoFolder: string): Map<string, string> {
   const protos = readdirSync(protoFolder).filter((name) => name.endsWith(".proto"));
-  const fresh = mkdtempSync(join(tmpdir(), "vigo-proto-"));
-  try {
-    const plugin = `--plugin=protoc-gen-es=${join("node_modules", ".bin", "protoc-gen-es")}`;
-    const output = [`--es_out=${fresh}`, "--es_opt=target=ts,import_extension=ts,erasable_syntax=true"];
-    const next = "mend what it names; if protoc is missing, install Debian's protobuf-compiler";
-    runTool(["protoc", `-I${protoFolder}`, plugin, ...output, ...protos.sort()], undefined, next);
-    return new Map(
-      readdirSync(fresh).map((name) => [join(protoFolder, "gen", name), readFileSync(join(fresh, name), "utf8")]),
-    );
-  } finally {
-    rmSync(fresh, { recursive: true, force: true });
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), "vigo-proto-"));
+  const fresh = temporary.path;
+  const plugin = `--plugin=protoc-gen-es=${join("node_modules", ".bin", "protoc-gen-es")}`;
+  const output = [`--es_out=${fresh}`, "--es_opt=target=ts,import_extension=ts,erasable_syntax=true"];
+  const next = "mend what it names; if protoc is missing, install Debian's protobuf-compiler";
+  runTool(["protoc", `-I${protoFolder}`, plugin, ...output, ...protos.sort()], undefined, next);
+  return new Map(
+    readdirSync(fresh).map((name) => [join(protoFolder, "gen", name), readFileSync(join(fresh, name), "utf8")]),
+  );
 }

@@ -61,8 +61,7 @@ async function signOff({ state, root, log, openConnections }: LeaveOptions, time
   const release = state.lockToRun();
   try {
     let last = noAnswer("");
-    let end: (failed: Error | null) => void = () => undefined;
-    const over = new Promise<Error | null>((resolve) => (end = resolve));
+    const { promise: over, resolve: end } = Promise.withResolvers<Error | null>();
     const agent = startAgent({
       state,
       root,
@@ -74,7 +73,7 @@ async function signOff({ state, root, log, openConnections }: LeaveOptions, time
       isLeaving: true,
       apply: () => Promise.reject(new Error("an agent that is leaving was asked to apply a policy")),
       onApplied: () => undefined,
-      onFailed: (caught) => end(caught),
+      onFailed: end,
       onStep: (reply) => {
         if (agent.process.hasEnded()) end(reply?.type === "left" ? null : new Refused(last));
         if (reply?.type !== "wait" && reply?.type !== "refused") return;

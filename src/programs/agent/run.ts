@@ -67,8 +67,7 @@ async function runUntilStopped(options: RunOptions, atStart: RunTarget, log: Log
   const dryRuns = new DryRunJobs({ machine, log, gate, shutdown: shutdown.signal });
   const contact = new ContactRecorder(options.state);
   const progress: Progress = { reply: null, applied: null, wasServed: false };
-  let end: (failed: Error | null) => void = () => undefined;
-  const over = new Promise<Error | null>((resolve) => (end = resolve));
+  const { promise: over, resolve: end } = Promise.withResolvers<Error | null>();
   const agent: RunningAgent = startAgent({
     root: options.root,
     state: options.state,
@@ -105,7 +104,7 @@ async function runUntilStopped(options: RunOptions, atStart: RunTarget, log: Log
       // V8 would otherwise let the garbage of many runs pile up. engine.ts provides `gc`.
       if (!options.once) setImmediate(() => globalThis.gc?.());
     },
-    onFailed: (caught) => end(caught),
+    onFailed: end,
     onStep: (reply) => {
       if (reply !== null) contact.onReply((progress.reply = reply));
       progress.wasServed ||= isServed(reply);

@@ -43,8 +43,7 @@ export async function serve(options: RunOptions): Promise<ExitCode> {
 async function runUntilInterrupted(options: RunOptions): Promise<boolean> {
   const { state } = options;
   let isInterrupted = false;
-  let interrupt = (): void => undefined;
-  const interrupted = new Promise<void>((resolve) => (interrupt = resolve));
+  const { promise: interrupted, resolve: interrupt } = Promise.withResolvers<void>();
   const endWatch = watchFiles(state.folder, [tokenFileName, leavingFileName], () => {
     isInterrupted ||= state.hasTokenFile() || state.isLeaving();
     if (isInterrupted) interrupt();

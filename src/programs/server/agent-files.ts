@@ -69,11 +69,7 @@ async function fileAt(kind: AgentKind, path: string): Promise<AgentFile> {
 
 /** Opens the file anew for each part, so that a download holds no descriptor but that of its connection. */
 async function partOf(path: string, at: number, length: number): Promise<Uint8Array> {
-  const file = await open(path);
-  try {
-    const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(length), 0, length, at);
-    return buffer.subarray(0, bytesRead);
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path);
+  const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(length), 0, length, at);
+  return buffer.subarray(0, bytesRead);
 }

@@ -210,13 +210,9 @@ export class FileStore implements FilePort {
     const isKnown = this.#isKnownSound(digest, await stampAt(this.#path(digest)), ageMs);
     // The check waits behind the writes, so that a file is never reported missing after it was reported stored.
     if (!isKnown && !(await this.#inTurn(() => this.#verify(digest, ageMs)))) return missing;
-    const file = await open(this.#path(digest), "r");
-    try {
-      const { buffer, bytesRead } = await file.read(new Uint8Array(fileLimits.partBytes), { position: from });
-      return { type: "done", bytes: buffer.subarray(0, bytesRead) };
-    } finally {
-      await file.close();
-    }
+    await using file = await open(this.#path(digest), "r");
+    const { buffer, bytesRead } = await file.read(new Uint8Array(fileLimits.partBytes), { position: from });
+    return { type: "done", bytes: buffer.subarray(0, bytesRead) };
   }
 
   async #verifyAll(digests: readonly string[]): Promise<FileOutcome> {
@@ -289,12 +285,8 @@ async function stampAt(path: string): Promise<string | null> {
 
 /** Calls fsync on a file or a folder. */
 export async function syncPath(path: string): Promise<void> {
-  const opened = await open(path, "r");
-  try {
-    await opened.sync();
-  } finally {
-    await opened.close();
-  }
+  await using opened = await open(path, "r");
+  await opened.sync();
 }
 
 /** Gives a bolt the agents that /bootstrap serves, for upgrades over the agents' own connections. */

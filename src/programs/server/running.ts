@@ -96,8 +96,7 @@ export class RunningServer {
   readonly #driver: Driver;
   readonly #net: Net;
   readonly #codec: Codec;
-  readonly #stopped: Promise<void>;
-  #onStopped: () => void = () => undefined;
+  readonly #stopped = Promise.withResolvers<void>();
   #admin: AdminServer | null = null;
   #tokens: AccessTokens | null = null;
   #webPort = 0;
@@ -132,7 +131,6 @@ export class RunningServer {
     this.#tlsPin = ctx.tls.pin;
     this.#stacks = new OwnStacks(ctx.config.dataDir);
     this.#live = new LiveFolder(ctx.config.dataDir, (why) => options.log.error(".live could not be written", { why }));
-    this.#stopped = new Promise((resolve) => (this.#onStopped = resolve));
     this.#codec = new Codec(options.verifier, ctx.config.spannerId, options.verifier.strangers);
     this.#bolt = Bolt.create(boot, monotonicUs());
     const store = new TimedStore(ctx.database.store, monotonicUs);
@@ -297,14 +295,14 @@ export class RunningServer {
 
   /** Finishes requests under way, tells the peers, closes everything. */
   async stop(): Promise<void> {
-    if (this.#isStopping) return this.#stopped;
+    if (this.#isStopping) return this.#stopped.promise;
     this.#isStopping = true;
     clearInterval(this.#checkTimer);
     clearInterval(this.#startTimer);
     if (this.#driver.isStarted()) this.monitor.remember(this.#bolt.view(monotonicUs()));
     recordEvent(this, "stopping", "");
     this.#driver.stop(ofMs(graceMs));
-    await this.#stopped;
+    await this.#stopped.promise;
     this.#marker.follow(this.#bolt);
     this.#timer.set(undefined);
     if (this.#wallTimer !== null) clearInterval(this.#wallTimer);
@@ -457,7 +455,7 @@ export class RunningServer {
       randomBytes: (lengthBytes) => new Uint8Array(randomBytes(lengthBytes)),
       wake: (at) => this.#timer.set(at),
       note: (note) => this.#note(note),
-      stopped: () => this.#onStopped(),
+      stopped: () => this.#stopped.resolve(),
     };
   }
 

@@ -140,6 +140,6 @@ function Identity({ server: { tlsPin } }: { server: SignInDetails }): JSX.Elemen
 /** Where to go afterwards: a page of this server and nothing else. */
 export function targetOf(search: string): string {
   const to = new URLSearchParams(search).get("to") ?? "/";
-  const isOwn = URL.canParse(to, location.origin) && new URL(to, location.origin).origin === location.origin;
+  const isOwn = URL.parse(to, location.origin)?.origin === location.origin;
   return isOwn && to.startsWith("/") ? to : "/";
 }

@@ -231,7 +231,7 @@ function aimOf({ searchParams, origin }: URL): Aim {
   }
   if (searchParams.has("again")) return { is: "again" };
   const to = searchParams.get("to") ?? "/";
-  if (!to.startsWith("/") || !URL.canParse(to, origin) || new URL(to, origin).origin !== origin)
+  if (!to.startsWith("/") || URL.parse(to, origin)?.origin !== origin)
     throw signInRefused("its return address is not a page of this server", "begin at this server's sign-in page");
   // Browsers drop a cookie of more than 4 KiB, and nginx an answer whose headers together have more.
   return { is: "page", to: encodeURIComponent(to).length > 1_500 ? "/" : to };

@@ -218,7 +218,7 @@ export const memberVerbs = {
  */
 export function joinUrlRefusal(urls: readonly string[], linkLocal: boolean): Refusal | null {
   for (const text of urls) {
-    const url = URL.canParse(text) ? new URL(text) : null;
+    const url = URL.parse(text);
     const isPlain = url?.protocol === "https:" && url.username === "" && url.password === "";
     if (!isPlain) {
       return refusal(

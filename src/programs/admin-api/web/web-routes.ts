@@ -96,8 +96,8 @@ export class WebHosts {
 
   isOwn(authority: string): boolean {
     const url = `https://${authority}`;
-    if (!URL.canParse(url)) return false;
-    const host = new URL(url).hostname.replace(/^\[|\]$/gu, "");
+    const host = URL.parse(url)?.hostname.replace(/^\[|\]$/gu, "");
+    if (host === undefined) return false;
     const found = isIP(host) === 0 ? this.#certificate.checkHost(host) : this.#certificate.checkIP(host);
     return found !== undefined;
   }

@@ -64,13 +64,9 @@ export class Installation {
       await writeFile(file, archive);
       await outputOf(["tar", "-xzof", file, "-C", folder]);
       for (const name of ["", ...readdirSync(folder, { recursive: true, encoding: "utf8" })]) {
-        const opened = await open(join(folder, name));
-        try {
-          if ((await opened.stat()).isDirectory()) await opened.chmod(0o755);
-          await opened.sync();
-        } finally {
-          await opened.close();
-        }
+        await using opened = await open(join(folder, name));
+        if ((await opened.stat()).isDirectory()) await opened.chmod(0o755);
+        await opened.sync();
       }
       this.discard(digest);
       if (!existsSync(this.#release(digest))) renameSync(folder, this.#release(digest));

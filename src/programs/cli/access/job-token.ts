@@ -38,9 +38,9 @@ export async function jobToken(source: JobSource, server: string, { environment 
 async function fromGitHub(audience: string, environment: CliHost["environment"]): Promise<string> {
   const { ACTIONS_ID_TOKEN_REQUEST_URL: address = "", ACTIONS_ID_TOKEN_REQUEST_TOKEN: bearer = "" } = environment;
   const permit = "on GitHub, give the job the permission id-token: write";
-  if (!URL.canParse(address) || bearer === "")
+  const url = URL.parse(address);
+  if (url === null || bearer === "")
     throw missing("This job is offered no identity token.", `${permit}; on GitLab, add VIGO_ID_TOKEN to its id_tokens`);
-  const url = new URL(address);
   url.searchParams.set("audience", audience);
   const proxies = (name: string): string | undefined => environment[name] ?? environment[name.toUpperCase()];
   const answer = await smallRequest(url, { proxies, headers: { authorization: `Bearer ${bearer}` } });

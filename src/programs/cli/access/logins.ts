@@ -55,9 +55,9 @@ export function serverUrls(typed: string): readonly [string, ...string[]] {
   const text = unquoted(typed);
   const lintWarning = lintAddress(text);
   const withScheme = /^[a-z]+:\/\//iu.test(text) ? text : `https://${text}`;
-  const url = URL.canParse(withScheme) ? new URL(withScheme) : undefined;
+  const url = URL.parse(withScheme);
   const isPlain = url?.protocol === "https:" && url.hostname !== "" && url.username === "" && url.pathname === "/";
-  if (url === undefined || lintWarning !== undefined || !isPlain || url.search !== "" || url.hash !== "") {
+  if (url === null || lintWarning !== undefined || !isPlain || url.search !== "" || url.hash !== "") {
     const message =
       lintWarning ?? "A server is given as HOST, HOST:PORT or https://HOST:PORT, to --server or in VIGO_SERVER.";
     throw new Refused({ code: "BAD_USAGE", message, value: typed, next: "--server https://east.example.com:8443" });

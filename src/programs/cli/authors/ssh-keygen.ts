@@ -1,6 +1,6 @@
 /** Finds the user's SSH keys and signs with them. Only OpenSSH's own programs ever use a private key (AU-9). */
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { loadText } from "../../../adapters/os/files.ts";
@@ -72,24 +72,21 @@ export function makeKey(host: CliHost, path: string): string {
 
 /** Signs with ssh-keygen and verifies the result. Returns the raw signature, without base64 and BEGIN and END lines. */
 export function sign(host: CliHost, { key, file }: OwnKey, bytes: Uint8Array, namespace: Namespace): Uint8Array {
-  const folder = mkdtempSync(join(tmpdir(), "vigo-sign-"));
-  try {
-    const text = join(folder, "text");
-    const publicFile = join(folder, "key.pub");
-    writeFileSync(text, bytes);
-    writeFileSync(publicFile, `${key}\n`, { mode: 0o600 });
-    // ssh-keygen asks for a passphrase without naming the key.
-    if (host.canConfirm && file !== null) host.err(`Signing ${namespace} with ${sanitizeForTerminal(file)}.\n`);
-    if (key.startsWith("sk-")) host.err("Touch your key.\n");
-    sshKeygen(host, ["-q", "-Y", "sign", "-n", namespace, "-f", file ?? publicFile, text]);
-    const signature = new Uint8Array(
-      Buffer.from(readFileSync(`${text}.sig`, "utf8").replace(/-----.*-----/gu, ""), "base64"),
-    );
-    if (signingKey(signature, bytes, namespace, [key]) !== null) return signature;
-    throw signingFailed("its signature is that of another key, or of a security key that was not touched");
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), "vigo-sign-"));
+  const folder = temporary.path;
+  const text = join(folder, "text");
+  const publicFile = join(folder, "key.pub");
+  writeFileSync(text, bytes);
+  writeFileSync(publicFile, `${key}\n`, { mode: 0o600 });
+  // ssh-keygen asks for a passphrase without naming the key.
+  if (host.canConfirm && file !== null) host.err(`Signing ${namespace} with ${sanitizeForTerminal(file)}.\n`);
+  if (key.startsWith("sk-")) host.err("Touch your key.\n");
+  sshKeygen(host, ["-q", "-Y", "sign", "-n", namespace, "-f", file ?? publicFile, text]);
+  const signature = new Uint8Array(
+    Buffer.from(readFileSync(`${text}.sig`, "utf8").replace(/-----.*-----/gu, ""), "base64"),
+  );
+  if (signingKey(signature, bytes, namespace, [key]) !== null) return signature;
+  throw signingFailed("its signature is that of another key, or of a security key that was not touched");
 }
 
 /** The signature in the text form that `ssh-keygen -Y verify` reads. */

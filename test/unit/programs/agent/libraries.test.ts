@@ -17,6 +17,6 @@ test("an ordinary run loads few libraries", async () => {
     for (const { path, kind } of metafile.inputs[file]?.imports ?? []) if (kind !== "dynamic-import") reached.add(path);
   }
   const allowed =
-    /^(?:src\/|transports\/|node:|@bufbuild\/protobuf|@noble\/|@exodus\/bytes|(?:commander|diff|ipaddr\.js|libqp|picocolors|pino)$)/u;
+    /^(?:src\/|transports\/|node:|@bufbuild\/protobuf|@noble\/|@exodus\/bytes|(?:commander|diff|ipaddr\.js|libqp|pino)$)/u;
   expect([...reached].filter((path) => !allowed.test(path))).toEqual([]);
 });

@@ -218,7 +218,7 @@ async function send(to: URL, line: Socket, options: RequestOptions & { signal: A
 }
 
 function parsed(text: string, from?: URL): URL {
-  const url = URL.canParse(text, from?.href) ? new URL(text, from) : null;
+  const url = URL.parse(text, from?.href);
   if (url?.protocol === "http:" || url?.protocol === "https:") return url;
   if (from !== undefined) throw failure(from, "it is redirected to something other than an http or https URL");
   const message = "This is not an http or https URL; in a password, write / as %2F, ? as %3F and # as %23.";

@@ -285,12 +285,8 @@ function requireSafeRights(location: EntryLocation, descriptor: number, { uid, g
 }
 
 function isEmptyFolder(location: EntryLocation, descriptor: number): boolean {
-  const folder = opendirSync(openedPath(descriptor) ?? location.systemPath(location.name));
-  try {
-    return folder.readSync() === null;
-  } finally {
-    folder.closeSync();
-  }
+  using folder = opendirSync(openedPath(descriptor) ?? location.systemPath(location.name));
+  return folder.readSync() === null;
 }
 
 /** Removes a file, a link or an empty folder; on disk when this returns. */
@@ -313,15 +309,11 @@ export function hasEntries(location: EntryLocation): boolean {
   const planned = location.plannedInside?.();
   if ([...(planned?.values() ?? [])].some(({ status }) => status !== null)) return true;
   if (location.planned?.hidesDisk === true) return false;
-  const folder = opendirSync(location.systemPath(location.name));
-  try {
-    for (let entry = folder.readSync(); entry !== null; entry = folder.readSync()) {
-      if (planned?.has(entry.name) !== true) return true;
-    }
-    return false;
-  } finally {
-    folder.closeSync();
+  using folder = opendirSync(location.systemPath(location.name));
+  for (let entry = folder.readSync(); entry !== null; entry = folder.readSync()) {
+    if (planned?.has(entry.name) !== true) return true;
   }
+  return false;
 }
 
 /** `make` writes to a temporary path, which is then renamed over the entry. */

@@ -6,10 +6,9 @@ import {
   chmodSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
+  mkdtempDisposableSync,
   readdirSync,
   readFileSync,
-  rmSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
@@ -34,7 +33,8 @@ export async function requireUsable(
   { name, keyring, entry, architectures }: Candidate,
   run: RunProgram,
 ): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), "vigo-apt-"));
+  using temporary = mkdtempDisposableSync(join(tmpdir(), "vigo-apt-"));
+  const folder = temporary.path;
   const at = (...names: string[]): string => join(folder, ...names);
   const update = async (parts: string, what: string, ...options: string[]): Promise<string> => {
     const settings = ["-c", at("apt.conf"), "-o", `Dir::Etc::SourceParts=${at(parts)}`, ...options];
@@ -42,30 +42,26 @@ export async function requireUsable(
     if (result.type === "canceled") throw new StillRunning(resultText(result));
     return requireSuccess(result, "REPOSITORY_FAILED", `Nothing was changed, since apt cannot ${what}`, name);
   };
-  try {
-    for (const inner of ["all", "alone", "lists"]) mkdirSync(at(inner));
-    writeFileSync(at("apt.conf"), settingsFor(at("lists")));
-    writeFileSync(at("key.asc"), keyring ?? "");
-    // Apt fetches and verifies as a user of its own.
-    for (const path of [folder, at("lists"), at("key.asc")]) chmodSync(path, 0o755);
-    const own = basename(repositoryPath({ name }));
-    for (const other of existsSync(sourcesFolder) ? readdirSync(sourcesFolder) : [])
-      if (other !== own) symlinkSync(join(sourcesFolder, other), at("all", other));
-    writeFileSync(at("all", own), entry());
-    writeFileSync(at("alone", own), entry(at("key.asc")));
-    await update("all", "read this repository together with the machine's other sources", "--print-uris");
-    const said = await update("alone", "fetch and verify this repository", "-o", "Dir::Etc::SourceList=/dev/null");
-    requireOffered(
-      architectures.flatMap((words) => words.split(" ")),
-      at("lists"),
-    );
-    const lacking = /doesn't have the component '([^']*)'/u.exec(said)?.[1];
-    if (lacking === undefined) return;
-    const message = "Nothing was changed, since the repository has no such component; correct `components`.";
-    throw new Refused({ code: "REPOSITORY_FAILED", message, value: lacking });
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  for (const inner of ["all", "alone", "lists"]) mkdirSync(at(inner));
+  writeFileSync(at("apt.conf"), settingsFor(at("lists")));
+  writeFileSync(at("key.asc"), keyring ?? "");
+  // Apt fetches and verifies as a user of its own.
+  for (const path of [folder, at("lists"), at("key.asc")]) chmodSync(path, 0o755);
+  const own = basename(repositoryPath({ name }));
+  for (const other of existsSync(sourcesFolder) ? readdirSync(sourcesFolder) : [])
+    if (other !== own) symlinkSync(join(sourcesFolder, other), at("all", other));
+  writeFileSync(at("all", own), entry());
+  writeFileSync(at("alone", own), entry(at("key.asc")));
+  await update("all", "read this repository together with the machine's other sources", "--print-uris");
+  const said = await update("alone", "fetch and verify this repository", "-o", "Dir::Etc::SourceList=/dev/null");
+  requireOffered(
+    architectures.flatMap((words) => words.split(" ")),
+    at("lists"),
+  );
+  const lacking = /doesn't have the component '([^']*)'/u.exec(said)?.[1];
+  if (lacking === undefined) return;
+  const message = "Nothing was changed, since the repository has no such component; correct `components`.";
+  throw new Refused({ code: "REPOSITORY_FAILED", message, value: lacking });
 }
 
 /** Apt passes over an architecture that a repository lacks. That is harmless for a real one beside one that it has. */
