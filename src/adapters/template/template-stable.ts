@@ -24,14 +24,15 @@ import { numberFilters } from "./template-numbers.ts";
 
 export type Handler = Extract<FilterImplOptions, (...args: never[]) => unknown>;
 
-/** Our version of a filter of the library. */
+/** Our version of a filter of the library. `compact` and `uniq` take no key. */
 export function stableFilter(name: string, theirs: Handler): Handler {
-  const filter = ownFilters[name] ?? theirs;
-  return function (...given: unknown[]) {
-    // `1e3` and `0x10` are numbers, and `8GB` is 0.
-    const numbers = numberFilters.includes(name) ? given.map((one) => Number(toValue(one)) || 0) : undefined;
-    const [value, ...args] = numbers ?? given;
-    return filter.call(this, value, ...(name === "compact" || name === "uniq" ? [] : args)) as unknown;
+  if (name === "compact" || name === "uniq")
+    return function (value: unknown) {
+      return theirs.call(this, value) as unknown;
+    };
+  if (name in ownFilters || !numberFilters.includes(name)) return ownFilters[name] ?? theirs;
+  return function (value: unknown, ...args: unknown[]) {
+    return theirs.call(this, numberOf(value), ...args.map(numberOf)) as unknown;
   };
 }
 
@@ -59,11 +60,18 @@ const ownFilters: Readonly<Record<string, Handler>> = {
     return parts.join(to);
   },
   // Places that are no whole number leave the value as it is.
-  round(value: number, places: number = 0) {
+  round(given: unknown, digits: unknown) {
+    const value = numberOf(given);
+    const places = numberOf(digits);
     const whole = Math.round(shifted(Math.abs(value), places));
     return whole <= Number.MAX_SAFE_INTEGER ? Math.sign(value) * shifted(whole, -places) : value;
   },
 };
+
+/** `1e3` and `0x10` are numbers, and `8GB` is 0. */
+function numberOf(value: unknown): number {
+  return Number(toValue(value)) || 0;
+}
 
 function textOf(value: unknown): string {
   return [value].flat(Infinity).map(toValue).join("");
