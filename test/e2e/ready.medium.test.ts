@@ -206,7 +206,11 @@ test("TI-19 a changed lock file installs again, and npm ci that left what is loc
 
 test("TI-19 a failed install is told, and the next start installs again", async () => {
   put("npm-fails", "");
-  expect(await start()).toMatchObject({ code: 1, out: "", err: expect.stringContaining("could not be installed") });
+  expect(await start()).toMatchObject({
+    code: 1,
+    out: "",
+    err: expect.stringContaining("could not be installed") as string,
+  });
   expect((await start()).code).toBe(0);
   expect(installs()).toBe(2);
 });
@@ -214,7 +218,10 @@ test("TI-19 a failed install is told, and the next start installs again", async 
 test("TI-19 without a registry, npm's cache is used, and else the registry is blamed", async () => {
   put("npm-offline", "");
   put("npm-fails", "");
-  expect(await start()).toMatchObject({ code: 1, err: expect.stringContaining("the registry does not answer") });
+  expect(await start()).toMatchObject({
+    code: 1,
+    err: expect.stringContaining("the registry does not answer") as string,
+  });
   expect((await start()).code).toBe(0);
   expect(readFileSync(join(folder, "npm.log"), "utf8")).toMatch(/^(?:ci .* --offline\n){2}$/u);
 });
