@@ -1,5 +1,5 @@
 name: a bolt of the last release confirms orders
-about: The only other member runs 0.6.0, and answers all requests by which an order is confirmed.
+about: The only other member runs the last release, and answers all requests by which an order is confirmed.
 rules: [RL-3, BO-101, BO-102]
 settle: 60s
 bolts:
@@ -7,7 +7,7 @@ bolts:
   tier1: 5s
   checkin: 10s
   each:
-    b2: {release: 0.6.0}
+    b2: {release: 0.7.0}
 steps:
   - {at: 1s, do: found, on: b1}
   - {at: 2s, do: admit, bolts: b2, by: b1}

@@ -3,7 +3,7 @@ about: >-
   The founder has kept its versions from before the founding. A bolt of the last release follows a rollback to one of
   them. The founder goes back and is upgraded again, and still has the others.
 rules: [PO-131]
-bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b1: {standalone: true}, b2: {release: 0.6.0}}}
+bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b1: {standalone: true}, b2: {release: 0.7.0}}}
 settle: 2m
 steps:
   - {at: 1s, do: enroll, on: b1, hostname: web1.b1.example.com}

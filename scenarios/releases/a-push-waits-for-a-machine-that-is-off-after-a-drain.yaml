@@ -1,7 +1,7 @@
 name: a push waits for a machine that is off after a drain
-about: A target of 0.6.0 does not know a machine before it has checked in. It has answered, so the push is complete.
+about: The target runs the last release, and takes the push for a machine that has yet to check in there.
 rules: [CV-13]
-bolts: {count: 2, tier1: 2s, checkin: 10s, each: {b2: {release: 0.6.0}}}
+bolts: {count: 2, tier1: 2s, checkin: 10s, each: {b2: {release: 0.7.0}}}
 settle: 1m
 steps:
   - {at: 0s, do: found, on: b1}

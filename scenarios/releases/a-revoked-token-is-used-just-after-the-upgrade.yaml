@@ -1,7 +1,7 @@
 name: a revoked token is used just after the upgrade
 about: The last release has stored the revocation, and the upgraded bolt knows it from its first moment.
 seed: 148008481
-bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {release: 0.6.0, standalone: true}}}
+bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {release: 0.7.0, standalone: true}}}
 settle: 2m50s
 allow_refusals: true
 steps:

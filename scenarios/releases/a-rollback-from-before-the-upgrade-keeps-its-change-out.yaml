@@ -1,7 +1,7 @@
 name: a rollback from before the upgrade keeps its change out
 about: The upgraded bolt refuses to publish again what was withdrawn under the last release.
 seed: 119000381
-bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {release: 0.6.0, standalone: true}}}
+bolts: {count: 1, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {release: 0.7.0, standalone: true}}}
 settle: 2m50s
 allow_refusals: true
 steps:

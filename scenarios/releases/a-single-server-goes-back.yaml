@@ -1,7 +1,7 @@
 name: a standalone server goes back after a rollout
 about: It goes on serving the version that it has rolled out.
 rules: [UP-9]
-bolts: {count: 1, checkin: 10s, release: 0.6.0, each: {b1: {standalone: true}}}
+bolts: {count: 1, checkin: 10s, release: 0.7.0, each: {b1: {standalone: true}}}
 steps:
   - {at: 2s, do: upgrade, bolts: b1}
   - {at: 10s, do: enroll, on: b1, envoys: 1, hostname: "web{n}.example.com"}

@@ -3,7 +3,7 @@ about: >-
   A founder that is still alone makes a token, and is upgraded. Both bolts warn that the token names too few of them,
   until it is renewed. Then both go back, and the renewed token lets a machine in.
 rules: [GR-8]
-bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b1: {release: 0.6.0}}}
+bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b1: {release: 0.7.0}}}
 settle: 1m
 steps:
   - {at: 0s, do: found, on: b1}

@@ -2,7 +2,7 @@ name: agents of the last release at bolts of this build
 about: They enroll, apply a policy and its rollback, follow a drain, and are adopted when their bolt is lost.
 rules: [RL-4]
 bolts: {count: 3, tier1: 5s, checkin: 10s}
-agents: {release: 0.6.0, each: {"web3.*": {release: current}}}
+agents: {release: 0.7.0, each: {"web3.*": {release: current}}}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

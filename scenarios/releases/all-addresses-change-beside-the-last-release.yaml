@@ -1,7 +1,5 @@
 name: all addresses change beside the last release
-about: >-
-  A bolt of 0.6.0 cannot read a hint, so it is sent profiles, and finds the others although they do not hear it. Once it is
-  upgraded, hints do the same.
+about: A bolt of the last release finds the others by their hints, although they do not hear it. So it does once it is upgraded.
 rules: [GS-25, GS-122]
 bolts: {count: 3, tier1: 5s}
 steps:

@@ -1,6 +1,6 @@
 name: an abort after going back
 about: A bolt and all agents go back during the bake. The abort still takes away what the version has added.
-bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b2: {release: 0.6.0}}}
+bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b2: {release: 0.7.0}}}
 settle: 1m
 steps:
   - {at: 0s, do: found, on: b1}

@@ -1,7 +1,7 @@
 name: an agent is upgraded just before an abort
 about: It takes away what the aborted version has added under the last release.
 seed: 108000232
-agents: {release: 0.6.0}
+agents: {release: 0.7.0}
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 10s}
 settle: 2m50s
 allow_refusals: true

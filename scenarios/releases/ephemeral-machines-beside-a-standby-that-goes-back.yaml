@@ -1,6 +1,6 @@
 name: ephemeral machines beside a standby that goes back
 about: Machines that have left are forgotten while the standby runs the last release.
-bolts: {count: 2, each: {b1: {peers: {standby: b2}}, b2: {release: 0.6.0}}, tier1: 5s, checkin: 10s, forget_after: 1m}
+bolts: {count: 2, each: {b1: {peers: {standby: b2}}, b2: {release: 0.7.0}}, tier1: 5s, checkin: 10s, forget_after: 1m}
 settle: 2m
 steps:
   - {at: 0s, do: found, on: b1}

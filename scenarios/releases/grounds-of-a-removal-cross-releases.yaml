@@ -3,7 +3,7 @@ about: >-
   A successor removes two bolts that are off, one of each release. The only member that they know runs the last release,
   and shows both the grounds.
 rules: [GS-102]
-bolts: {count: 5, each: {b2: {release: 0.6.0}, b4: {release: 0.6.0}}}
+bolts: {count: 5, each: {b2: {release: 0.7.0}, b4: {release: 0.7.0}}}
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}

@@ -3,7 +3,7 @@ about: >-
   A failing machine is off while it goes from a bolt of the last release to a new one, on to another, and back. Every bolt
   warns of it all the way, and the machine finds its bolt in the end.
 rules: [QU-13]
-bolts: {count: 3, tier1: 5s, checkin: 10s, each: {b1: {release: 0.6.0}}}
+bolts: {count: 3, tier1: 5s, checkin: 10s, each: {b1: {release: 0.7.0}}}
 settle: 2m
 steps:
   - {at: 0s, do: found, on: b1}

@@ -3,8 +3,8 @@ about: >-
   Three bolts are upgraded one after the other, and then their agents by an order. Meanwhile policies are published at
   both releases, and a machine moves from an upgraded bolt to one that is not.
 rules: [RL-3, RL-4]
-bolts: {count: 3, tier1: 5s, checkin: 10s, release: 0.6.0}
-agents: {release: 0.6.0}
+bolts: {count: 3, tier1: 5s, checkin: 10s, release: 0.7.0}
+agents: {release: 0.7.0}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -7,7 +7,7 @@ bolts:
   count: 2
   tier1: 5s
   checkin: 10s
-  release: 0.6.0
+  release: 0.7.0
   each:
     b1: {peers: {standby: b2, sync: one}}
 steps:

@@ -1,7 +1,7 @@
 name: the rest is taken beside the last release
 about: A bolt of the last release follows the claim, and so does one that goes back later.
 rules: [VI-26]
-bolts: {count: 3, tier1: 5s, each: {b3: {release: 0.6.0}}}
+bolts: {count: 3, tier1: 5s, each: {b3: {release: 0.7.0}}}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

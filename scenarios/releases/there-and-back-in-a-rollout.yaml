@@ -7,10 +7,10 @@ bolts:
   count: 3
   tier1: 5s
   checkin: 10s
-  release: 0.6.0
+  release: 0.7.0
   each:
     b1: {peers: {standby: b2, sync: one}}
-agents: {release: 0.6.0}
+agents: {release: 0.7.0}
 steps:
   - {at: 0s, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

@@ -1,7 +1,7 @@
 name: a bolt vouches after its restart
-about: The only member that holds an admission beyond a cut restarts before it has vouched for it. It does so after its start, and a bolt of 0.6.0 passes the row on to one that it alone can reach.
+about: The only member that holds an admission beyond a cut restarts before it has vouched for it. It does so after its start, and a bolt of the last release passes the row on to one that it alone can reach.
 rules: [RO-15]
-bolts: {count: 5, tier1: 20s, each: {b5: {release: 0.6.0}}}
+bolts: {count: 5, tier1: 20s, each: {b5: {release: 0.7.0}}}
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3, b5], by: b1}

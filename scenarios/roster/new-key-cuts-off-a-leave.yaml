@@ -1,7 +1,7 @@
 name: a new recovery key cuts off a leave
-about: The founder leaves, and the next oldest bolt replaces the recovery key. The new key removes the founder with a cut before its leave. That leave is what made the replacement valid, so it still reaches the bolts that join later, also one of 0.6.0.
+about: The founder leaves, and the next oldest bolt replaces the recovery key. The new key removes the founder with a cut before its leave. That leave is what made the replacement valid, so it still reaches the bolts that join later, also one of the last release.
 rules: [RO-15]
-bolts: {count: 5, tier1: 5s, each: {b5: {release: 0.6.0}}}
+bolts: {count: 5, tier1: 5s, each: {b5: {release: 0.7.0}}}
 steps:
   - {at: 100ms, do: found, on: b1}
   - {at: 1s, do: admit, bolts: [b2, b3], by: b1}

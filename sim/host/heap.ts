@@ -6,7 +6,7 @@ import { quoted } from "../../src/core/kernel/text.ts";
 import { whyUnavailable } from "../releases/bundle.ts";
 import { agentCount } from "../scenario/bounds.ts";
 import type { Scenario } from "../scenario/grammar.ts";
-import { earlierReleaseOf } from "../scenario/releases.ts";
+import { mixesReleases } from "../scenario/releases.ts";
 import type { ScenarioFile } from "./files.ts";
 
 const mebibyte = 1_048_576;
@@ -50,7 +50,7 @@ export function tooLarge(scenario: Scenario, command: string): Refusal | null {
  */
 export function fittingFiles(files: readonly ScenarioFile[], asked: readonly string[]): readonly ScenarioFile[] | null {
   const fitting = files.filter(({ file, scenario }) => {
-    const unavailable = whyUnavailable(earlierReleaseOf(scenario));
+    const unavailable = mixesReleases(scenario) ? whyUnavailable() : null;
     const refusal =
       unavailable === null ? tooLarge(scenario, `vigosim run ${quoted(file)}`) : { ...unavailable, value: file };
     if (refusal !== null) process.stderr.write(refusalText(refusal));

@@ -1,7 +1,6 @@
 /**
  * Checks that in a calm world a new row is pushed, and reaches every linked bolt without waiting for the next heartbeat
- * or audit (I19). Otherwise a broken path would hide behind the slower ones. No row is multicast, and no
- * profile unless a server has run the last release (GS-25).
+ * or audit (I19). Otherwise a broken path would hide behind the slower ones. No row or profile is multicast (GS-25).
  */
 import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
@@ -41,7 +40,6 @@ export class Spreading implements Oracle {
   #written: Written[] = [];
   /** Until when a replay may make a bolt believe that it hears the multicast of another segment. */
   #misledUntilUs = 0;
-  #hasLastReleaseRun = false;
 
   constructor(stage: Stage) {
     this.#stage = stage;
@@ -56,16 +54,9 @@ export class Spreading implements Oracle {
   onInput(by: SimProcess, input: Input, effects: readonly Effect[]): void {
     const { world } = this.#stage;
     if (input.type === "stored" && isSmall(world)) this.#onStored(by, input, effects, world);
-    // For 0.6.0, which multicasts rows and profiles, and needs the profiles of the others.
-    const isLastRelease = by.config.softwareVersion.startsWith("0.6.");
-    this.#hasLastReleaseRun ||= isLastRelease;
-    if (isLastRelease) return;
-    for (const effect of effects) {
-      if (effect.type !== "multicast") continue;
-      const { type } = effect.message;
-      if (type === "hint" || (type === "profile" && this.#hasLastReleaseRun)) continue;
-      return this.#stage.fail("I19", by, `multicasts a ${type}`);
-    }
+    for (const effect of effects)
+      if (effect.type === "multicast" && effect.message.type !== "hint")
+        return this.#stage.fail("I19", by, `multicasts a ${effect.message.type}`);
   }
 
   #onStored(

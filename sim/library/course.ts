@@ -16,7 +16,7 @@ import { endOf } from "../scenario/bounds.ts";
 import type { ScenarioEvent } from "../scenario/grammar.ts";
 import { beginPlay, type Playing, type PlayOptions, type Verdict } from "../play/play.ts";
 import { isWaiting } from "../play/waiting-steps.ts";
-import { earlierReleaseOf } from "../scenario/releases.ts";
+import { mixesReleases } from "../scenario/releases.ts";
 import { simError, wrongCall } from "./misuse.ts";
 import { scriptOf, type Script } from "./script.ts";
 import { timeText } from "../fuzz/written/trial.ts";
@@ -115,7 +115,7 @@ export class Course {
 }
 
 function requirePlayable({ scenario }: Script): void {
-  const refusal = tooLarge(scenario, "before your command") ?? whyUnavailable(earlierReleaseOf(scenario));
+  const refusal = tooLarge(scenario, "before your command") ?? (mixesReleases(scenario) ? whyUnavailable() : null);
   if (refusal !== null) throw simError(refusal);
 }
 

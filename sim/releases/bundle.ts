@@ -1,5 +1,5 @@
 /**
- * Takes the sources of an earlier release from the git history, joins what the simulator needs of them into one script
+ * Takes the sources of the last release from the git history, joins what the simulator needs of them into one script
  * below .build/released, and loads that. Only its boxes of secrets are replaced by today's.
  */
 import { execFileSync } from "node:child_process";
@@ -10,8 +10,8 @@ import { compileFunction } from "node:vm";
 import type * as Esbuild from "esbuild";
 import * as keys from "../../src/core/driver/keys.ts";
 import { sha256Hex } from "../../src/core/kernel/digest.ts";
+import { lastRelease, lastReleaseCommit } from "../../src/core/kernel/oldest-peer.ts";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
-import { earlierReleases, lastRelease, type EarlierName } from "../world/release-names.ts";
 
 const exported = {
   "adapters/checks/checks": "runChecks",
@@ -49,8 +49,8 @@ export class ReleaseUnavailable extends Error {
   override readonly name: string = "ReleaseUnavailable";
   readonly refusal: Refusal;
 
-  constructor(release: EarlierName, cause: string, next: string) {
-    const message = `The release ${release} is built from the git history, and ${cause}.`;
+  constructor(cause: string, next: string) {
+    const message = `The release ${lastRelease} is built from the git history, and ${cause}.`;
     super(`${message} Next: ${next}`);
     this.refusal = { code: "RELEASE_UNAVAILABLE", message, next };
   }
@@ -61,10 +61,10 @@ export function isCheckout(root: string): boolean {
   return ["src/core", "node_modules/esbuild"].every((path) => existsSync(join(root, path)));
 }
 
-/** Builds the release, if any, unless it is there. Returns why that is impossible, or null. */
-export function whyUnavailable(release: EarlierName | null = lastRelease, root: string = topFolder()): Refusal | null {
+/** Builds the release, unless it is there. Returns why that is impossible, or null. */
+export function whyUnavailable(root: string = topFolder()): Refusal | null {
   try {
-    if (release !== null) scriptIn(root, release);
+    scriptIn(root);
     return null;
   } catch (caught) {
     if (caught instanceof ReleaseUnavailable) return caught.refusal;
@@ -73,8 +73,8 @@ export function whyUnavailable(release: EarlierName | null = lastRelease, root: 
 }
 
 /** Runs the script, and returns what it exports. Throws `ReleaseUnavailable`. */
-export function loadScript(release: EarlierName): unknown {
-  const filename = scriptIn(topFolder(), release);
+export function loadScript(): unknown {
+  const filename = scriptIn(topFolder());
   const module = { exports: {} };
   const builtIn = createRequire(filename);
   const run = compileFunction(readFileSync(filename, "utf8"), ["module", "require"], { filename });
@@ -90,37 +90,29 @@ function topFolder(): string {
   return folder;
 }
 
-function scriptIn(root: string, release: EarlierName): string {
-  const name = `${release}-${sha256Hex(JSON.stringify(written)).slice(0, 12)}.cjs`;
+function scriptIn(root: string): string {
+  const name = `${lastRelease}-${sha256Hex(JSON.stringify(written)).slice(0, 12)}.cjs`;
   const script = join(root, ".build", "released", name);
   if (existsSync(script)) return script;
   if (!isCheckout(root))
-    throw new ReleaseUnavailable(
-      release,
-      "this is no checkout",
-      "clone the repository, run npm ci, and npx vigosim there",
-    );
-  const sources = archiveOf(root, release);
+    throw new ReleaseUnavailable("this is no checkout", "clone the repository, run npm ci, and npx vigosim there");
+  const sources = archiveOf(root);
   try {
     build(root, sources, script);
   } catch (caught) {
     if (!(caught instanceof Error && "syscall" in caught)) throw caught;
-    throw new ReleaseUnavailable(
-      release,
-      `that failed: ${caught.message}`,
-      "install tar, and let .build/released be written",
-    );
+    throw new ReleaseUnavailable(`that failed: ${caught.message}`, "install tar, and let .build/released be written");
   }
   return script;
 }
 
-function archiveOf(root: string, release: EarlierName): Uint8Array {
+function archiveOf(root: string): Uint8Array {
   try {
-    const words = ["archive", earlierReleases[release].commit, "src/core", "src/adapters"];
+    const words = ["archive", lastReleaseCommit, "src/core", "src/adapters"];
     return execFileSync("git", words, { cwd: root, stdio: "pipe", maxBuffer: 64 * 1_048_576 });
   } catch {
     const next = "git fetch --unshallow in a shallow clone; else install git, and clone the repository";
-    throw new ReleaseUnavailable(release, "git does not find it here", next);
+    throw new ReleaseUnavailable("git does not find it here", next);
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * Puts the code of an earlier release behind the interface of a build. Its driver runs over the ports of today, which
+ * Puts the code of the last release behind the interface of a build. Its driver runs over the ports of today, which
  * have only grown.
  */
 import type { Gate } from "../../src/core/agent/authors-gate.ts";
@@ -9,8 +9,8 @@ import type { Codec } from "../../src/core/driver/codec.ts";
 import type { Driver } from "../../src/core/driver/driver.ts";
 import { Bug } from "../../src/core/kernel/assert.ts";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
+import { lastRelease } from "../../src/core/kernel/oldest-peer.ts";
 import type { Build } from "../world/build.ts";
-import type { EarlierName } from "../world/release-names.ts";
 import { loadScript } from "./bundle.ts";
 import type { Formats } from "./storage.ts";
 
@@ -30,23 +30,20 @@ interface EarlierRelease {
   readonly build: Omit<Build, "readDatabase" | "readAgentFiles">;
 }
 
-const loaded = new Map<EarlierName, EarlierRelease>();
+let loaded: EarlierRelease | undefined;
 
 /** Loads it once in a thread. Throws `ReleaseUnavailable`. */
-export function loadEarlierRelease(name: EarlierName): EarlierRelease {
+export function loadEarlierRelease(): EarlierRelease {
   // The release is fixed, and the tests of mixed runs call all that it exports.
-  const release = loaded.get(name) ?? adapt(name, loadScript(name) as Script);
-  loaded.set(name, release);
-  return release;
+  return (loaded ??= adapt(loadScript() as Script));
 }
 
-function adapt(release: EarlierName, script: Script): EarlierRelease {
+function adapt(script: Script): EarlierRelease {
   // So a failed assertion ends its process, as one of today's code does.
   Object.setPrototypeOf(script.Bug.prototype, Bug.prototype);
   Object.setPrototypeOf(script.Malformed.prototype, Malformed.prototype);
-  if (release === "0.5.0") addStandIns(script.Bolt.prototype);
   const build: EarlierRelease["build"] = {
-    release,
+    release: lastRelease,
     createBolt: (boot, now) => script.Bolt.create(boot, now),
     createCodec: (verifier, spannerId) => new script.Codec(verifier, spannerId),
     createDriver: (parts) => new script.Driver(parts),
@@ -57,12 +54,4 @@ function adapt(release: EarlierName, script: Script): EarlierRelease {
     decodeAgentReply: script.decodeAgentReply,
   };
   return { formats: script, build };
-}
-
-/** This stays for 0.6.0, whose saved failures name 0.5.0. A bolt of that release lacks these views. */
-function addStandIns(prototype: Bolt): void {
-  prototype.waits = () => ({ operations: [], exchanges: new Map() });
-  prototype.ephemeralReport = function (this: Bolt) {
-    return this.checkInputs().ephemeral;
-  };
 }

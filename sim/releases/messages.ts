@@ -41,9 +41,6 @@ export function readingTwice(earlier: Decoders, fail: (text: string) => void): D
 function whyUnlike(then: unknown, today: unknown): string | null {
   // A new kind of message is sent in the knowledge that earlier releases refuse it, in these words.
   if (then instanceof Malformed && then.message.endsWith("of an unknown kind")) return null;
-  // So is a hint, which they drop.
-  const isHint = (today as { readonly message?: { readonly type?: string } } | undefined)?.message?.type === "hint";
-  if (isHint && (then as { readonly ok?: boolean }).ok === false) return null;
   if (then instanceof Malformed)
     return today instanceof Malformed ? null : `only that release refuses it: ${then.message}`;
   if (today instanceof Malformed) return `only this build refuses it: ${today.message}`;

@@ -1,14 +1,13 @@
 /** Tells which release a failure of a random mixed run comes from, by playing its scenario with each release alone. */
+import { lastRelease } from "../../src/core/kernel/oldest-peer.ts";
 import type { Scenario, ScenarioEvent } from "../scenario/grammar.ts";
-import { earlierReleaseOf } from "../scenario/releases.ts";
-import { lastRelease, type ReleaseName } from "../world/release-names.ts";
+import type { ReleaseName } from "../world/release-names.ts";
 
 /** A sentence for whoever has to look into the failure. `fails` says whether a scenario fails in the same way. */
 export function originOf(scenario: Scenario, fails: (alone: Scenario) => boolean): string {
   if (fails(withOnly("current", scenario))) return "It also fails with this build alone.";
-  const earlier = earlierReleaseOf(scenario) ?? lastRelease;
-  return fails(withOnly(earlier, scenario))
-    ? `It fails with ${earlier} alone, and not with this build alone.`
+  return fails(withOnly(lastRelease, scenario))
+    ? `It fails with ${lastRelease} alone, and not with this build alone.`
     : "It fails with neither release alone.";
 }
 

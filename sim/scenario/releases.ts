@@ -1,32 +1,20 @@
 /** Finds out whether a scenario mixes releases, and checks the settings and steps that do. */
 import type { Complaint, Path } from "../../src/adapters/yaml/problem.ts";
-import { lastRelease, type EarlierName, type ReleaseSettings } from "../world/release-names.ts";
+import { lastRelease } from "../../src/core/kernel/oldest-peer.ts";
+import type { ReleaseSettings } from "../world/release-names.ts";
 import type { Scenario, ScenarioEvent } from "./grammar.ts";
 import type { Hostnames } from "./hostnames.ts";
 
-/** The earlier releases that a scenario names, each with the place that does. */
-function namedIn({ bolts, agents, steps }: Scenario): { readonly release: EarlierName; readonly path: Path }[] {
-  const inSettings = Object.entries({ bolts, agents }).flatMap(([key, all]: [string, ReleaseSettings["agents"]]) => [
-    { release: all?.release, path: [key, "release"] },
-    ...Object.entries(all?.each ?? {}).map(([name, { release }]) => ({ release, path: [key, "each", name] })),
+/** Whether some server or agent runs the last release at some time. */
+export function mixesReleases({ bolts, agents, steps }: Scenario): boolean {
+  const beginnings = [bolts, agents].flatMap((all: ReleaseSettings["agents"]) => [
+    all,
+    ...Object.values(all?.each ?? {}),
   ]);
-  const inSteps = steps.flatMap((step, at) =>
-    "do" in step && step.do === "downgrade"
-      ? [{ release: step.release ?? lastRelease, path: ["steps", at, "do"] }]
-      : [],
+  return (
+    beginnings.some((one) => one?.release === lastRelease) ||
+    steps.some((step) => "do" in step && step.do === "downgrade")
   );
-  return [...inSettings, ...inSteps].flatMap(({ release, path }) =>
-    release === undefined || release === "current" ? [] : [{ release, path }],
-  );
-}
-
-/** The earlier release that some server or agent runs at some time. */
-export function earlierReleaseOf(scenario: Scenario): EarlierName | null {
-  return namedIn(scenario)[0]?.release ?? null;
-}
-
-export function mixesReleases(scenario: Scenario): boolean {
-  return earlierReleaseOf(scenario) !== null;
 }
 
 export function checkReleases(
@@ -38,13 +26,9 @@ export function checkReleases(
     const message = "No machine of the scenario has a hostname that matches this pattern.";
     if (!hostnames.hasMatch(pattern)) complain(["agents", "each", pattern], { message, value: pattern });
   }
-  const earlier = earlierReleaseOf(scenario);
-  for (const { release, path } of namedIn(scenario)) {
-    const message = `This means the release ${release}, but a scenario has only one earlier release. Say release: ${earlier ?? release} here too.`;
-    if (release !== earlier) complain(path, { message });
-  }
+  const isMixed = mixesReleases(scenario);
   scenario.steps.forEach((step, at) => {
-    const message = whyInvalid(step, earlier !== null);
+    const message = whyInvalid(step, isMixed);
     if (message !== null) complain(["steps", at, "do"], { message });
   });
 }

@@ -1,4 +1,4 @@
-/** Failures, shards and links that 0.6.0 or an earlier release saved have other words. They are translated on loading. */
+/** Stored by 0.6.0: failures, shards and links with other words. They are translated on loading. */
 
 type Fields = Readonly<Record<string, unknown>>;
 

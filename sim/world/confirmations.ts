@@ -29,8 +29,7 @@ export function unconfirmedBy(answer: AdminAnswer | { readonly type: "no process
 /** Whether the answer says that another member has the order. It does not if the bolt may have had nobody to wait for. */
 export function isOnSecondDisk(answer: AdminAnswer, by: SimProcess, all: readonly SimProcess[]): boolean {
   const view = by.bolt()?.roster.view();
-  // For 0.6.0, which confirms what only its own disk has.
-  if (view === undefined || by.build.release !== "current" || !waiting.has(answer.type)) return false;
+  if (view === undefined || !waiting.has(answer.type)) return false;
   const isAwaited = ({ id, config, disk }: SimProcess): boolean =>
     id !== by.id &&
     view.byId.get(id)?.standing.status === "member" &&

@@ -88,7 +88,7 @@ test("AM-11 the printed lines make the token no program's argument, and that of 
   expect(await run(line.replace("TEXT", ""))).toMatchObject(saying(2, "is empty"));
   expect(await run(line.replace("TEXT", token))).toMatchObject({ code: 0 });
   expect(readFileSync(join(folder, "arguments"), "utf8")).toMatch(/^(?![^]*vigot1-)-s -- /u);
-  // For 0.6.0, after whose line a script may cut at --token, and append the token.
+  // A script may cut the line at --token, and append the token.
   expect(await run(`${/.* --token/u.exec(line)?.[0]} ${token}`)).toMatchObject({ code: 0 });
   const terminal = openTerminal("sh", process.env, folder);
   const again = `${prefix}/bin/${enroll} --root '${tempFolder()}' --hostname other.east.example.com`;

@@ -202,7 +202,7 @@ test("the authority's key makes licenses until servers have another authority", 
 test("a cut of the founder that would leave nobody is refused, and names the cut that keeps this server", async () => {
   const { genesis } = JSON.parse(await type("spanner recovery show -o json", "west")) as { genesis: string };
   await server("east").end("SIGKILL");
-  const remove = `spanner bolt remove east --recovery-key-file ${file("new.key")} --sign-here --yes --cut`;
+  const remove = `spanner bolt remove east --recovery-key-file ${file("new.key")} --yes --cut`;
   const said = await refusal(`${remove} ${genesis}`, "west");
   expect(said).toContain("CUT_INVALID");
   expect(said).not.toContain("replacement of the recovery key");

@@ -3,7 +3,7 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
 import { toHex } from "../../src/core/kernel/hex.ts";
-import type { BoltId, EnvoyId, RowId } from "../../src/core/kernel/id.ts";
+import type { EnvoyId, RowId } from "../../src/core/kernel/id.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import { micros } from "../../src/core/kernel/time.ts";
 import type { Secret } from "../../src/core/kernel/verified.ts";
@@ -161,10 +161,10 @@ const request: fc.Arbitrary<PeerRequest> = fc.oneof(
   }),
   fc.record({ type: as("fetch"), ids: few(rowId), locator: few(fc.record({ author: boltId, ids: few(rowId) })) }),
   fc.record({ type: as("offer"), rows: few(row), profiles: few(profile) }),
-  fc.record({ type: fc.constantFrom("redeem", "join"), proof, page: small }),
+  fc.record({ type: as("redeem"), proof, page: small }),
+  fc.record({ type: as("join"), proof, page: small, version: small }),
   fc.record({ type: fc.constantFrom("newest-beacon", "heads"), author: boltId }),
   fc.record({ type: as("remove"), target: boltId, cut: fc.option(few(rowId)) }),
-  fc.record({ type: as("remove"), target: boltId, cut: fc.constant(null), readsUnasked: fc.constant(true as const) }),
   fc.record({ type: as("present-ancestry"), rows: few(row), more: flag }),
   fc.record({ type: as("peer-view") }),
   fc.record({ type: as("envoys"), query: envoyQuery }),
@@ -207,7 +207,6 @@ const request: fc.Arbitrary<PeerRequest> = fc.oneof(
       }),
     ),
   }),
-  fc.record({ type: as("old-agents"), from: small }),
   fc.record({ type: as("agents-below"), level: small, from: small }),
   fc.record({
     type: as("held-versions"),
@@ -348,25 +347,17 @@ test("WI-6 WI-2 T13 a cut or flipped frame gives Malformed or a frame whose sign
   expect(read).toBeGreaterThan(sampled(50));
 });
 
-test("WI-5 a beacon or row goes through a datagram as it was, and through none of another spanner", async () => {
-  const message = fc.oneof(
-    beacon.map((given) => ({ beacon: given })),
-    row.map((given) => ({ row: given })),
-  );
+test("WI-5 a beacon goes through a datagram as it was, and through none of another spanner", async () => {
   await fc.assert(
-    fc.property(message, rowId, (given, genesis) => {
-      const isBeacon = "beacon" in given;
-      const keys = datagramKeys(isBeacon ? given.beacon.message.genesis : genesis, "prod");
+    fc.property(beacon, (given) => {
+      const keys = datagramKeys(given.message.genesis, "prod");
       const bytes = datagramOf(given, keys);
-      if (bytes === undefined) return;
       const framed = unframeDatagram(bytes, keys);
       if (typeof framed === "string") throw new Error(framed);
       expect(isMacRight(framed, keys)).toBe(true);
-      const marks = new Map<BoltId, { incarnation: number; number: number }>();
-      if (isBeacon) marks.set(given.beacon.message.author, { incarnation: 0, number: 0 });
+      const marks = new Map([[given.message.author, { incarnation: 0, number: 0 }]]);
       const judged = new DatagramGate().readDatagram(bytes, keys, marks, toySignatures, micros(0));
-      const said = isBeacon ? { type: "beacon", beacon: given.beacon } : { type: "row", row: given.row };
-      expect(judged).toEqual({ ok: true, message: said });
+      expect(judged).toEqual({ ok: true, message: { type: "beacon", beacon: given } });
       expect(unframeDatagram(bytes, datagramKeys(keys.genesis, "other"))).toBe("foreign");
     }),
     { numRuns: sampled(1_000) },
@@ -377,10 +368,7 @@ test("WI-1 WI-2 T15 T23 a cut or flipped datagram is dropped for a reason, whate
   const genesis = "1a".repeat(32) as RowId;
   const keys = datagramKeys(genesis, "prod");
   const ours = plainBeacon.map((given) => signBeacon({ ...given, genesis }, signerOf(given.author)));
-  const whole = fc.oneof(
-    ours.map((given) => datagramOf({ beacon: given }, keys) ?? new Uint8Array(1)),
-    row.map((given) => datagramOf({ row: given }, keys) ?? new Uint8Array(1)),
-  );
+  const whole = ours.map((given) => datagramOf(given, keys));
   const marks = new Map(["east", "west", "north"].map((name) => [keyOf(name), { incarnation: 0, number: 0 }]));
   await fc.assert(
     fc.property(whole, fc.nat(), fc.nat(7), (bytes, at, bit) => {

@@ -82,7 +82,7 @@ const frames: readonly Frame[] = [
   { type: "notification", heldMs: 0, message: { type: "hearing", multicast: true } },
   { type: "request", request: { type: "peer-view" } },
   { type: "request", request: { type: "present-ancestry", rows: [row], more: true } },
-  { type: "request", request: { type: "join", proof, page: 2 } },
+  { type: "request", request: { type: "join", proof, page: 2, version: 3 } },
   { type: "request", request: { type: "redeem", proof, page: 0 } },
   { type: "request", request: { type: "offer", rows: [row], profiles: [] } },
   { type: "request", request: { type: "remove", target: west.id, cut: [id("cut")] } },
@@ -130,7 +130,7 @@ test("WI-6 T23 any bytes give a frame or Malformed, and what a changed frame giv
 test("WI-1 T15 T16 any datagram is dropped for a reason or is the very one that was signed", async () => {
   const keys = datagramKeys(id("genesis"), "prod");
   const signed = { payload: beacon.bytes, signature: beacon.signature };
-  const whole = [frameDatagram("beacon", signed, keys), frameDatagram("row", { ...signed, payload: row.bytes }, keys)];
+  const whole = [frameDatagram("beacon", signed, keys), frameDatagram("hint", signed, keys)];
   const marks = new Map([[east.id, { incarnation: 3, number: 4 }]]);
   let now = 0;
   await fc.assert(

@@ -4,20 +4,21 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { lastReleaseCommit } from "../../src/core/kernel/oldest-peer.ts";
 import { lost } from "./keeps.ts";
-import { fileOf, lastRelease } from "./releases.ts";
+import { fileOf } from "./releases.ts";
 import { playStory, type Answer } from "./spanner.ts";
 import { story } from "./story.mjs";
 import { commandsOf } from "../support/command-tree.ts";
 import { programs, runProgram } from "../support/run-program.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 
-const read = (name: string): string => readFileSync(fileOf(lastRelease(), name), "utf8");
+const read = (name: string): string => readFileSync(fileOf(lastReleaseCommit, name), "utf8");
 
 /** What the last release had and today's programs lack on purpose. The changelog has each with its upgrade step. */
 const dropped = {
-  commands: ["vigocli spanner bolt remove --send-key"],
-  metrics: ["vigo_nodes_total"],
+  commands: ["vigocli spanner bolt remove --sign-here"],
+  metrics: [] as readonly string[],
 };
 
 test("RL-1 every command and option of the last release is still taken", async () => {

@@ -3,13 +3,14 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { lastReleaseCommit } from "../../src/core/kernel/oldest-peer.ts";
 import { programs } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 import { node, restart, said, startAgent } from "./neighbors.ts";
-import { lastRelease, programsOf, type Programs } from "./releases.ts";
+import { programsOf, type Programs } from "./releases.ts";
 
-const before = programsOf(lastRelease());
+const before = programsOf(lastReleaseCommit);
 
 /** The last release finds no difference between the editions here, though there is one. */
 const crate = `variables: {tls: yes}

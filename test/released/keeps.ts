@@ -36,8 +36,6 @@ export function lost(then: Json, now: Json, place = ""): string[] {
   // Of the program that answers, where it is text; of a policy it is a number.
   const isBuild = key === "version" && typeof then === "string";
   if (isFree || isBuild) return now === undefined ? [`${place} is missing`] : [];
-  // Since 0.5.0, another of its stored addresses stands in for the unknown main address of a machine.
-  if (place.endsWith(".own.address") && then === "unknown") return [];
   // What a build reads only rises.
   if (place.endsWith(".sight.level") && Number(now) >= Number(then)) return [];
   if (isRecord(then) && isRecord(now)) {

@@ -2,7 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { git, lastRelease } from "./releases.ts";
+import { lastReleaseCommit } from "../../src/core/kernel/oldest-peer.ts";
+import { git } from "./releases.ts";
 
 const top = join(import.meta.dirname, "..", "..");
 const promised = readFileSync(join(import.meta.dirname, "library.d.txt"), "utf8");
@@ -21,7 +22,7 @@ test("library.d.txt has every line that it had at the last release", () => {
     "--minimal",
     "--no-color",
     "--no-ext-diff",
-    lastRelease(),
+    lastReleaseCommit,
     "--",
     "test/released/library.d.txt",
   );

@@ -3,8 +3,9 @@ import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
+import { lastReleaseCommit } from "../../src/core/kernel/oldest-peer.ts";
 import { tempFolder } from "../support/temp-folder.ts";
-import { checkoutOf, git, lastRelease } from "./releases.ts";
+import { checkoutOf, git } from "./releases.ts";
 
 const top = join(import.meta.dirname, "..", "..");
 const page = readFileSync(join(top, "docs/reference/library.md"), "utf8");
@@ -120,11 +121,11 @@ export function libraryTests(installed: string): void {
   });
 
   test("the examples of the last release's manual are today's, or still have the right types and pass", () => {
-    const released = examplesIn(git("show", `${lastRelease()}:docs/reference/library.md`));
+    const released = examplesIn(git("show", `${lastReleaseCommit}:docs/reference/library.md`));
     const tests = Object.keys(released).filter((name) => name.endsWith(".test.mjs"));
     expect(tests).not.toEqual([]);
     if (Object.entries(released).every(([name, text]) => examples[name] === text)) return;
-    const node = project(installed, released, ["fast-check", "@types/node"], checkoutOf(lastRelease()));
+    const node = project(installed, released, ["fast-check", "@types/node"], checkoutOf(lastReleaseCommit));
     node(...strictly, "--module", "nodenext", "--types", "node", "--allowJs", "--checkJs", ...tests);
     node("--test", ...tests);
   });

@@ -2,6 +2,7 @@
 import { statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { lastReleaseCommit } from "../../src/core/kernel/oldest-peer.ts";
 import type { TrialMachine } from "../../src/programs/trial/trial-agent.ts";
 import { foundTrial, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { order, Pair } from "../support/pair.ts";
@@ -10,9 +11,9 @@ import { tempFolder } from "../support/temp-folder.ts";
 import { longTest } from "../support/timeouts.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 import { node, restart, said, stacksSaying, startAgent } from "./neighbors.ts";
-import { lastRelease, programsOf, type Programs } from "./releases.ts";
+import { programsOf, type Programs } from "./releases.ts";
 
-const before = programsOf(lastRelease());
+const before = programsOf(lastReleaseCommit);
 const patiently = { interval: 300 };
 
 function vigocli(build: Programs, { configFile }: TrialServer, line: string): string {

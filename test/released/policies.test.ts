@@ -7,6 +7,7 @@ import { cpSync, globSync, mkdirSync, readdirSync, readFileSync, writeFileSync }
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { lastReleaseCommit } from "../../src/core/kernel/oldest-peer.ts";
 import { readStacksFolder } from "../../src/adapters/compiler/folder.ts";
 import { sha256Hex } from "../../src/core/kernel/digest.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
@@ -15,7 +16,7 @@ import { onlyNamesEditions } from "../../src/core/policy/edition-change.ts";
 import { LivePolicy } from "../../src/core/policy/live.ts";
 import type { Policy } from "../../src/core/policy/policy.ts";
 import { tempFolder } from "../support/temp-folder.ts";
-import { checkoutOf, fileOf, firstRelease, git, lastRelease, releases, unpack } from "./releases.ts";
+import { checkoutOf, fileOf, firstRelease, git, releases, unpack } from "./releases.ts";
 import { readOrThrow } from "../../src/core/kernel/bytes.ts";
 import { policyFault } from "../../src/core/policy/validity.ts";
 import { apply } from "../../src/programs/agent/apply.ts";
@@ -35,7 +36,7 @@ const today = {
   apply,
 };
 
-const built = join(checkoutOf(lastRelease()), ".build/src");
+const built = join(checkoutOf(lastReleaseCommit), ".build/src");
 const load = (path: string): object => createRequire(import.meta.url)(join(built, path)) as object;
 const released = {
   ...load("adapters/compiler/folder.js"),
@@ -46,7 +47,7 @@ const released = {
 } as typeof today;
 
 /** 0.2.0 is the last release whose crates are all of edition 1. */
-const commits = ["b6c7d85", lastRelease()];
+const commits = ["b6c7d85", lastReleaseCommit];
 
 function sourcesOf(commit: string): string {
   const cwd = tempFolder();

@@ -1,16 +1,17 @@
 /**
  * Writes down what the tests beside this file hold today's programs to: `npx tsx test/released/record.ts COMMIT`, as
  * root, on a quiet machine. For any release that is its frozen store, which is made once, and what the release answers
- * about it. For the last release it is also its commands and its answers to the story, in place of those of the release
+ * about it. For `lastReleaseCommit` it is also its commands and its answers to the story, in place of those of the release
  * before. Everything is asked several times, since what differs between two runs is no promise.
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { lastReleaseCommit } from "../../src/core/kernel/oldest-peer.ts";
 import type * as tree from "../support/command-tree.ts";
 import { freeze } from "./freeze.ts";
 import { common } from "./keeps.ts";
-import { checkoutOf, fileOf, git, lastRelease, programsOf, releases } from "./releases.ts";
+import { checkoutOf, fileOf, git, programsOf, releases } from "./releases.ts";
 import { Site } from "./site.ts";
 import { playStory } from "./spanner.ts";
 import { answersTo, questionsFor, type StoredAnswers } from "./stored-answers.ts";
@@ -27,7 +28,7 @@ async function record(commit: string): Promise<void> {
     "stored.json",
     `{\n${stored.map((entry) => entry.map((one) => JSON.stringify(one)).join(": ")).join(",\n")}\n}`,
   );
-  if (commit !== lastRelease(commit)) return;
+  if (commit !== lastReleaseCommit) return;
   const commands = await commandLines(commit);
   const answers = await inEveryRun(() => playStory(programsOf(commit)));
   for (const release of releases) {

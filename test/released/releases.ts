@@ -32,11 +32,6 @@ export function git(...words: readonly string[]): string {
   return execFileSync("git", words, { cwd: root, encoding: "utf8", stdio: "pipe" });
 }
 
-/** The newest among the releases and these commits. */
-export function lastRelease(...others: readonly string[]): string {
-  return git("rev-list", "--topo-order", "-1", ...releases, ...others, "--").slice(0, 7);
-}
-
 /** Test files run side by side, so one builds a release while the others wait for its lock. */
 export function checkoutOf(commit: string): string {
   const folder = join(root, ".build", "released", commit);

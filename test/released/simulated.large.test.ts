@@ -41,8 +41,8 @@ test("the example of the manual passes, and its order upgrades the agents", () =
 test("a hold that is ordered at this build stops an agent of the last release at a bolt of that release", () => {
   const verdict = playLines([
     "name: a hold beside the last release",
-    "bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b2: {release: 0.6.0}}}",
-    "agents: {release: 0.6.0}",
+    "bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b2: {release: 0.7.0}}}",
+    "agents: {release: 0.7.0}",
     "settle: 30s",
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
@@ -55,18 +55,12 @@ test("a hold that is ordered at this build stops an agent of the last release at
   expect(verdict.run.world.envoys[0]?.heldUntilUs).toBeGreaterThan(verdict.run.world.loop.nowUs);
 });
 
-test("a scenario that 0.6.0 has saved beside 0.5.0 still plays", () => {
-  const text = readFileSync(join(root, "scenarios/releases/rolling-upgrade.yaml"), "utf8");
-  const { violations, run } = playLines([text.replaceAll("0.6.0", "0.5.0")]);
-  expect({ violations, isMixed: run.world.installer?.isMixed() }).toEqual({ violations: [], isMixed: false });
-});
-
 test("only safety is judged while releases are mixed, and everything once all are upgraded", () => {
   const keptAfter = (upgrade: string): string[] => {
     const { checker } = playLines([
       "name: an upgrade",
-      "bolts: {count: 1, tier1: 5s, checkin: 10s, release: 0.6.0}",
-      "agents: {release: 0.6.0}",
+      "bolts: {count: 1, tier1: 5s, checkin: 10s, release: 0.7.0}",
+      "agents: {release: 0.7.0}",
       "settle: 30s",
       "steps:",
       "  - {at: 0s, do: found, on: b1}",
@@ -89,7 +83,7 @@ test("only safety is judged while releases are mixed, and everything once all ar
 test("the origin of a failure is found by trying each release alone", () => {
   const scenario = shippedScenario("releases/an-abort-after-going-back.yaml");
   expect(originOf(scenario, (alone) => !mixesReleases(alone))).toContain("also fails with this build alone");
-  expect(originOf(scenario, mixesReleases)).toContain("with 0.6.0 alone");
+  expect(originOf(scenario, mixesReleases)).toContain("with 0.7.0 alone");
   expect(originOf(scenario, ({ steps }) => steps.length === scenario.steps.length)).toContain("neither");
 });
 

@@ -1,13 +1,15 @@
 /** Real bolts of releases before the last one, whose spanner or pair has been upgraded around them. */
-import { readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { foundTrial, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { order, Pair, statusOf, until } from "../support/pair.ts";
 import { cli, programs } from "../support/run-program.ts";
+import { tempFolder } from "../support/temp-folder.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 import { node, restart, stacksSaying } from "./neighbors.ts";
 import { programsOf } from "./releases.ts";
 
+/** 0.6.0, the newest release that is refused. */
+const tooOld = "d5350c2";
 const patiently = { interval: 300 };
 
 async function printed(at: TrialServer, line: string): Promise<string> {
@@ -20,30 +22,23 @@ async function isLinked(at: TrialServer): Promise<boolean> {
   return bolts.some(({ id, linkUp }) => id !== self && linkUp);
 }
 
-/**
- * Its rows, its policy, how far the copies go that it keeps, and the versions in the profiles of the bolts. Multicast
- * needs no link, so profiles still arrive by that.
- */
+/** Its rows, its policy, how far the copies go that it keeps, and the versions in the profiles of the bolts. */
 async function heldBy(server: TrialServer): Promise<unknown> {
   const { rows, bolts, policy, pair } = await statusOf(server);
   const copies = pair?.primaries.map(({ copy }) => copy?.whole?.position);
-  const hasMulticast = readFileSync(server.configFile, "utf8").includes("multicast: on");
-  const versions = hasMulticast ? [] : bolts.map(({ version }) => version);
+  const versions = bolts.map(({ version }) => version);
   return { rows, versions, tree: policy?.tree, copies };
 }
 
-/** Two members of this release, which serve one policy. */
-async function spannerOf(
-  commit: string,
-  multicast: "on" | "off",
-): Promise<readonly [east: TrialServer, west: TrialServer]> {
+/** Two members of that release, which serve one policy. */
+async function spannerOf(multicast: "on" | "off"): Promise<readonly [east: TrialServer, west: TrialServer]> {
   const fleet = await TrialFleet.prepare({ names: ["east", "west"], interval: "1s", multicast });
   onTestFinished(() => fleet.end());
   const servers = [fleet.server("east"), fleet.server("west")] as const;
-  await Promise.all(servers.map((server) => restart(server, programsOf(commit))));
+  await Promise.all(servers.map((server) => restart(server, programsOf(tooOld))));
   await foundTrial(servers);
   stacksSaying(servers[0], "first");
-  node(programsOf(commit).vigocli, "--config", servers[0].configFile, "config", "publish", "--yes");
+  node(programsOf(tooOld).vigocli, "--config", servers[0].configFile, "config", "publish", "--yes");
   await expect.poll(() => statusOf(servers[1])).toMatchObject({ policy: { version: 1 } });
   return servers;
 }
@@ -58,10 +53,10 @@ async function expectRefused(ours: TrialServer, old: TrialServer): Promise<void>
   stacksSaying(ours, "second");
   expect(await printed(ours, "config publish --yes")).toContain("ORDER_UNCONFIRMED");
   const oursHeld = await heldBy(ours);
-  await restart(old, programsOf("4b9f905"));
+  await restart(old, programsOf(tooOld));
   for (const server of [ours, old])
     await until(`${server.name} logs the refusal`, () => server.log().includes("cannot work with one after"));
-  const named = new RegExp(`${old.name}.*BOLT_TOO_OLD.*through 0\\.6\\.0, or upgrade all bolts at once`, "u");
+  const named = new RegExp(`${old.name}.*BOLT_TOO_OLD.*through 0\\.7\\.0, or upgrade all bolts at once`, "u");
   for (const line of ["spanner status", "doctor"])
     await expect.poll(() => printed(ours, line), patiently).toMatch(named);
   expect([await isLinked(ours), await isLinked(old)]).toEqual([false, false]);
@@ -76,18 +71,18 @@ async function expectLinkedAfterUpgrade(ours: TrialServer, old: TrialServer): Pr
 }
 
 test.each(["on", "off"] as const)(
-  "RL-4 a member of 0.4.0 is refused and named, and links after its upgrade, with multicast %s",
+  "RL-4 a member of 0.6.0 is refused and named, and links after its upgrade, with multicast %s",
   async (multicast) => {
-    const [east, west] = await spannerOf("4b9f905", multicast);
+    const [east, west] = await spannerOf(multicast);
     await expectRefused(east, west);
     await expectLinkedAfterUpgrade(east, west);
   },
 );
 
-test("RL-4 a standby of 0.4.0 is refused and named, keeps its copy, and catches up after its upgrade", async () => {
+test("RL-4 a standby of 0.6.0 is refused and named, keeps its copy, and catches up after its upgrade", async () => {
   const pair = await Pair.prepare();
   const { primary, standby } = pair;
-  await Promise.all([primary, standby].map((server) => restart(server, programsOf("4b9f905"))));
+  await Promise.all([primary, standby].map((server) => restart(server, programsOf(tooOld))));
   await pair.form();
   await expectRefused(primary, standby);
   await expectLinkedAfterUpgrade(primary, standby);
@@ -95,14 +90,21 @@ test("RL-4 a standby of 0.4.0 is refused and named, keeps its copy, and catches 
   await order(primary, "peer check");
 });
 
-test("a member of 0.5.0 still links, and doctor says to upgrade it", async () => {
-  const [east, west] = await spannerOf("1432e58", "on");
-  await restart(east, programs);
-  stacksSaying(east, "second");
-  await order(east, "config publish --yes");
-  await expect.poll(() => statusOf(west)).toMatchObject({ policy: { version: 2 } });
-  const doctor = await printed(east, "doctor");
-  expect(doctor).toMatch(/release of west warning .*0\.5\.0.*upgrade vigosrv on west/u);
-  expect(doctor).not.toContain("BOLT_TOO_OLD");
-  await expectLinkedAfterUpgrade(east, west);
+test("RL-4 a server of 0.6.0 cannot join, and its invite admits it after its upgrade", async () => {
+  const fleet = await TrialFleet.prepare({ names: ["east", "west"], interval: "1s" });
+  onTestFinished(() => fleet.end());
+  const east = fleet.server("east");
+  const west = fleet.server("west");
+  await Promise.all([restart(east, programs), restart(west, programsOf(tooOld))]);
+  const folder = tempFolder();
+  await order(east, `spanner init --recovery-out ${folder}/recovery.key`);
+  await order(east, `spanner bolt invite --yes --out ${folder}/invite`);
+  const held = [await heldBy(east), await heldBy(west)];
+  const join = `spanner bolt join --code-file ${folder}/invite --yes`;
+  const joinAsOld = (): string => node(programsOf(tooOld).vigocli, "--config", west.configFile, ...join.split(" "));
+  expect(joinAsOld).toThrow(/cannot work with one after.*through 0\.7\.0/su);
+  expect([await heldBy(east), await heldBy(west)]).toEqual(held);
+  await restart(west, programs);
+  await order(west, join);
+  await until("both are linked", () => isLinked(east));
 });

@@ -68,11 +68,11 @@ const groups = [
 export const envoyQuery: fc.Arbitrary<EnvoyQuery> = fc.record({
   filter: fc.record({
     hostname: fc.option(text),
-    status: fc.option(fc.oneof(fc.constantFrom(...statuses), fc.subarray([...statuses], { minLength: 1 }))),
+    status: fc.option(fc.subarray([...statuses], { minLength: 1 })),
     policyState: fc.option(fc.subarray([...policyStates], { minLength: 1 })),
     misplaced: fc.option(flag),
-    drift: fc.option(fc.constantFrom(...drifts)),
-    reachability: fc.option(fc.constantFrom(...reachabilities)),
+    drift: fc.option(fc.subarray([...drifts], { minLength: 1 })),
+    reachability: fc.option(fc.subarray([...reachabilities], { minLength: 1 })),
     policyVersion: fc.option(count),
   }),
   sort: fc.constantFrom(...envoySorts),

@@ -61,18 +61,18 @@ export class RawPeer {
   /** Says hello as `self` and proves it with `signer`, which may be another. */
   async handshake(
     self: Signer,
-    options: { signer?: Signer; tlsPin?: string; hello?: Partial<Hello>; hasBulk?: boolean } = {},
+    options: { signer?: Signer; tlsPin?: string; hello?: Partial<Hello> } = {},
   ): Promise<Hello> {
     const own = { ...makeHello(self.id, genesis, spannerId, drawProcess()), ...options.hello };
     this.send({ case: "hello", value: own });
     const { value: theirs } = await this.wait("hello");
     const pair = { dialler: own, acceptor: theirs, tlsPin: options.tlsPin ?? this.tlsPin };
-    this.prove(signHello(pair, "dialler", options.signer ?? self), options.hasBulk);
+    this.prove(signHello(pair, "dialler", options.signer ?? self));
     return theirs;
   }
 
-  prove(signature: Uint8Array, hasBulk = true): void {
-    this.send({ case: "proof", value: create(HelloProofSchema, { signature, hasBulk }) });
+  prove(signature: Uint8Array): void {
+    this.send({ case: "proof", value: create(HelloProofSchema, { signature }) });
   }
 }
 

@@ -10,14 +10,9 @@ const textOf = (path: string): string => pages.find((page) => page.path === path
 const withoutBlocks = (text: string): string => text.replaceAll(/^```.*?^```/gmsu, "");
 
 /** The programs of the last release, and the files that they install, name these pages. */
-const printed = [
-  "README",
-  "contributing/rules",
-  "operating/backup",
-  "operating/server",
-  "reference/alerts",
-  "simulator/scenarios",
-].map((name) => `docs/${name}.md`);
+const printed = ["README", "contributing/rules", "operating/backup", "operating/server", "simulator/scenarios"].map(
+  (name) => `docs/${name}.md`,
+);
 
 function linksOf({ path, text }: Source): { file: string; anchor: string | undefined }[] {
   const prose = withoutBlocks(text).replaceAll(/`[^`\n]*`/gu, "");
@@ -63,11 +58,7 @@ test("TI-25 the pages of the npm package link only to files of that package", ()
 
 test("TI-25 the index links every page of the manual", () => {
   const index = "docs/README.md";
-  const linked = new Set([
-    index,
-    "docs/reference/alerts.md",
-    ...linksOf({ path: index, text: textOf(index) }).map(({ file }) => file),
-  ]);
+  const linked = new Set([index, ...linksOf({ path: index, text: textOf(index) }).map(({ file }) => file)]);
   const manual = pages.map(({ path }) => path).filter((path) => /^docs\/(?:[^/]+\/)?[^/]+$/u.test(path));
   expect(manual.filter((path) => !linked.has(path))).toEqual([]);
 });

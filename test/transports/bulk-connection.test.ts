@@ -24,11 +24,8 @@ class Link {
   open = 0;
   bulkMessages = 0;
   readonly ends: Pair<BulkConnection>;
-  readonly #isOld: boolean;
 
-  /** An `isOld` link drops the fields that 0.5.0 does not know. */
-  constructor(isOld = false) {
-    this.#isOld = isOld;
+  constructor() {
     const dial: BulkDial = (shown, done) => this.ways.push([() => this.#connect(shown, done)]);
     this.ends = both(
       (at, other) =>
@@ -84,7 +81,6 @@ class Link {
     const [near, far] = both((at, other) => {
       const write = (message: PeerMessage, written: () => void): boolean => {
         this.bulkMessages++;
-        if (this.#isOld) Object.assign(carriedOf(message), { canCloseBulk: false, closesBulk: false });
         ways[at].push(() => (bytesRead[other]++, sockets[other].emit("data", message), written()));
         return true;
       };
@@ -115,17 +111,6 @@ test("TR-114 an idle bulk connection is closed, costs nothing then, and is opene
     expect([link.open, link.bulkMessages, link.endings]).toEqual([0, bulkMessages, []]);
   }
   expect(link.got).toEqual([[1n], [1n, 1n]]);
-});
-
-test("TR-114 a connection to a bolt of 0.5.0 stays open, and is never silent for long", () => {
-  const link = new Link(true);
-  link.post(0, 1n);
-  for (let round = 0; round < 10; round++) {
-    const { bulkMessages } = link;
-    link.rest(28);
-    expect(link.bulkMessages).toBeGreaterThan(bulkMessages);
-  }
-  expect([link.open, link.endings]).toEqual([1, []]);
 });
 
 test("TR-114 however frames and a closing cross, each frame arrives once and the stream holds", async () => {

@@ -117,38 +117,44 @@ test("TR-1 another bolt at a peer's address is not taken for it", async () => {
   expect(east.links(west.id)).toEqual([]);
 });
 
-test("TR-1 T27 a hello of a version that is not spoken any more is refused and named", async () => {
+test.each([0, 1])(
+  "RL-4 TR-1 T27 a bolt whose hello has the version %i is refused with the way out",
+  async (version) => {
+    const east = await PeerEnd.open();
+    east.keep([]);
+    const raw = await dialRaw(east.port);
+    await raw.handshake(newSigner(), { hello: { version } });
+    const { code, message } = (await raw.wait("refused")).value;
+    expect([code, message]).toEqual([
+      "BOLT_TOO_OLD",
+      expect.stringMatching(/through 0\.7\.0, or .* all bolts at once/u),
+    ]);
+    expect(east.peers.stats().open).toBe(0);
+  },
+);
+
+test.each([2, 3, 4])("RL-4 a bolt whose hello has the version %i gets a proof that 0.7.0 takes", async (version) => {
   const east = await PeerEnd.open();
   east.keep([]);
   const raw = await dialRaw(east.port);
-  raw.send({ case: "hello", value: { ...makeHello(newSigner().id, genesis, spannerId, drawProcess()), version: 0 } });
-  expect((await raw.wait("refused")).value.code).toBe("BOLT_TOO_OLD");
+  expect(await raw.handshake(newSigner(), { hello: { version } })).toMatchObject({ version: 3 });
+  expect((await raw.wait("proof")).value.hasBulk).toBe(true);
 });
 
-test("RL-4 a bolt before 0.5.0, whose proof offers no bulk connection, is refused with the way out", async () => {
-  const east = await PeerEnd.open();
-  east.keep([]);
-  const raw = await dialRaw(east.port);
-  const theirs = await raw.handshake(newSigner(), { hello: { version: 1 }, hasBulk: false });
-  expect(theirs.version).toBe(2);
-  const { code, message } = (await raw.wait("refused")).value;
-  expect([code, message]).toEqual(["BOLT_TOO_OLD", expect.stringMatching(/through 0\.6\.0, or .* all bolts at once/u)]);
-  expect(east.peers.stats().open).toBe(0);
-});
-
-test("RL-4 a dialled bolt whose proof has no bulk ticket is reported as too old", async () => {
+test("RL-4 a dialled bolt that is too old is reported, and gets no proof", async () => {
   const east = await PeerEnd.open();
   const old = newSigner();
-  const tls = await newTls();
-  const answer = async (raw: RawPeer): Promise<void> => {
-    const { value: dialler } = await raw.wait("hello");
-    const acceptor = makeHello(old.id, genesis, spannerId, drawProcess());
-    raw.send({ case: "hello", value: acceptor });
-    raw.prove(signHello({ dialler, acceptor, tlsPin: tls.pin }, "acceptor", old), false);
+  const received = Promise.withResolvers<unknown>();
+  const answer = async (raw: RawPeer): Promise<unknown> => {
+    await raw.wait("hello");
+    raw.send({ case: "hello", value: { ...makeHello(old.id, genesis, spannerId, drawProcess()), version: 1 } });
+    await raw.wait("ended");
+    return raw.received.all.map((one) => one.case);
   };
-  const { port } = await listenRaw(tls, (raw) => void answer(raw).catch(() => undefined));
+  const { port } = await listenRaw(await newTls(), (raw) => void answer(raw).then(received.resolve, () => undefined));
   east.keep([unknownTls({ ...east.address(), bolt: old.id, grpc: [`127.0.0.1:${port}`] })]);
   expect(await east.events.first((one) => one.type === "trouble", "trouble")).toMatchObject({ isTooOld: true });
+  expect(await received.promise).not.toContain("proof");
 });
 
 test("TR-2 a server with a foreign certificate gets no hello", async () => {

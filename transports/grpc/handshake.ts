@@ -18,7 +18,7 @@ import { assertNever } from "../../src/core/kernel/assert.ts";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
 import { toHex } from "../../src/core/kernel/hex.ts";
 import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
-import { boltTooOld } from "../../src/core/kernel/oldest-peer.ts";
+import { boltTooOld, isProtocolTooOld } from "../../src/core/kernel/oldest-peer.ts";
 import type { Keyring } from "../../src/core/bolt/machine.ts";
 import { departureOf, type Departure } from "../../src/core/bolt/keyring.ts";
 import {
@@ -31,16 +31,7 @@ import {
 import type { Signer, Verifier } from "../../src/core/wire/signatures.ts";
 import type { Refusal } from "../../src/core/wire/gen/parts_pb.ts";
 import { explainedRefusal } from "../../src/core/wire/messages/parts.ts";
-import {
-  boltOf,
-  genesisOf,
-  helloVersionMin,
-  isHelloProven,
-  makeHello,
-  signHello,
-  spannersOf,
-  type HelloPair,
-} from "./hello.ts";
+import { boltOf, genesisOf, isHelloProven, makeHello, signHello, spannersOf, type HelloPair } from "./hello.ts";
 import type { Pipe } from "./pipe.ts";
 import { genesisTagOf } from "../../src/core/wire/datagram.ts";
 
@@ -94,6 +85,8 @@ export function handshakeAsDialler(
         if (whose === undefined) return done(failed("its hello cannot be read"));
         if (spannersOf(own, message.value) !== "same") return done(failed("it belongs to another spanner"));
         if (whose !== peer) return done(failed("another bolt answers there"));
+        // Without this bolt's proof, the other never takes the stream for open.
+        if (isProtocolTooOld(message.value.version)) return done(refuseTooOld(pipe));
         pair = { dialler: own, acceptor: message.value, tlsPin };
         return sendProof(pipe, signHello(pair, "dialler", context.self));
       }
@@ -102,7 +95,7 @@ export function handshakeAsDialler(
           return done(failed("its signature is not valid for this connection"));
         }
         const { bulkTicket } = message.value;
-        if (bulkTicket.length !== ticketBytes) return done(refuseTooOld(pipe));
+        if (bulkTicket.length !== ticketBytes) return done(failed("its proof has no ticket for a bulk connection"));
         return done({ ok: true, peer, process: toHex(pair.acceptor.process), bulkTicket });
       }
       case "refused":
@@ -154,7 +147,6 @@ function answerHello(
   theirs: Hello,
 ): Omit<HelloPair, "tlsPin"> | HandshakeResult {
   const { genesis } = context.keyring();
-  if (theirs.version < helloVersionMin) return refuseTooOld(pipe);
   const peer = boltOf(theirs);
   if (peer === undefined) return refuse(pipe, "REQUEST_INVALID", "This hello cannot be read.");
   if (peer === context.self.id) return refuse(pipe, "REQUEST_INVALID", "This bolt was called under its own key.");
@@ -182,7 +174,7 @@ function answerProof(
   pipe: Pipe,
   hellos: Omit<HelloPair, "tlsPin">,
   tlsPins: readonly string[],
-  { signature, hasBulk }: HelloProof,
+  { signature }: HelloProof,
 ): HandshakeResult {
   const proven = tlsPins
     .map((tlsPin) => ({ ...hellos, tlsPin }))
@@ -194,13 +186,13 @@ function answerProof(
   }
   const departure = departureOf(peer, context.keyring());
   if (departure !== undefined) return refuseRemoved(pipe, departure);
-  if (!hasBulk) return refuseTooOld(pipe);
+  // This comes last, so that a bolt of any release learns of its removal.
+  if (isProtocolTooOld(hellos.dialler.version)) return refuseTooOld(pipe);
   const bulkTicket = new Uint8Array(randomBytes(ticketBytes));
   sendProof(pipe, signHello(proven, "acceptor", context.self), bulkTicket);
   return { ok: true, peer, process: toHex(hellos.dialler.process), bulkTicket };
 }
 
-/** All releases up to 0.6.0 send the same hello. Those before 0.5.0 are told by their proof, which offers no bulk connection. */
 function refuseTooOld(pipe: Pipe): HandshakeResult {
   return { ...refuse(pipe, boltTooOld.code, `${boltTooOld.message} Next: ${boltTooOld.next}`), isTooOld: true };
 }
@@ -230,6 +222,7 @@ function refuse(pipe: Pipe, code: ErrorCode, message: string, value?: string): E
 }
 
 function sendProof(pipe: Pipe, signature: Uint8Array, bulkTicket: Uint8Array | null = null): void {
+  // For 0.7.0, which refuses a proof without `hasBulk`.
   const value = create(HelloProofSchema, { signature, hasBulk: true, ...(bulkTicket && { bulkTicket }) });
   pipe.write(create(PeerMessageSchema, { message: { case: "proof", value } }));
 }

@@ -13,8 +13,6 @@ import { rowLimits } from "../../src/core/roster/row.ts";
 import type { Signer, Verifier } from "../../src/core/wire/signatures.ts";
 import { HelloSchema, type Hello } from "../../src/core/wire/gen/spanner_pb.ts";
 
-/** The version of 0.6.0, and the oldest that this build accepts. */
-export const helloVersionMin = 1;
 const domain = "vigo.hello.1";
 const nonceBytes = 32;
 const processBytes = 16;
@@ -62,12 +60,12 @@ export function isHelloProven(pair: HelloPair, role: Role, signature: Uint8Array
   }
 }
 
-/** The key a hello claims, or undefined when it cannot be read or is of a version no longer spoken (T27). */
-export function boltOf({ bolt, nonce, genesis, process, version, spannerId }: Hello): BoltId | undefined {
+/** The key a hello claims, or undefined when it cannot be read (T27). */
+export function boltOf({ bolt, nonce, genesis, process, spannerId }: Hello): BoltId | undefined {
   const fits =
     bolt.length === 32 && nonce.length === nonceBytes && genesis.length === 32 && process.length === processBytes;
   const isShort = spannerId.length <= rowLimits.spannerIdBytes;
-  return fits && isShort && version >= helloVersionMin ? boltIdOf(bolt) : undefined;
+  return fits && isShort ? boltIdOf(bolt) : undefined;
 }
 
 /** How the spanners of two hellos relate; `foreign` means that they have the same name but were founded apart. */

@@ -6,7 +6,7 @@ import { whyUnavailable } from "../../releases/bundle.ts";
 import { agentCount, endOf } from "../../scenario/bounds.ts";
 import type { Scenario } from "../../scenario/grammar.ts";
 import { boltNames } from "../../scenario/load.ts";
-import { earlierReleaseOf } from "../../scenario/releases.ts";
+import { mixesReleases } from "../../scenario/releases.ts";
 import { writtenFiles } from "../scenario-files.ts";
 import type { Seed } from "../play-seeds.ts";
 
@@ -36,5 +36,5 @@ export function* shippedInTurn(firstSeed: number, out: string): Generator<Seed, 
 /** A run of a larger world would count as hung when the time is over. */
 export function isQuick(scenario: Scenario): boolean {
   const isSmall = boltNames(scenario).length <= 30 && agentCount(scenario) <= 1_000 && endOf(scenario) <= 7 * dayUs;
-  return isSmall && whyUnavailable(earlierReleaseOf(scenario)) === null;
+  return isSmall && (!mixesReleases(scenario) || whyUnavailable() === null);
 }

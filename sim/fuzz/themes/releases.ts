@@ -2,7 +2,7 @@
  * The theme `releases` of random scenarios: servers and agents of two releases, which are upgraded and go back,
  * in some seeds amid rollouts. In the end all are upgraded, so that everything is judged.
  */
-import { lastRelease } from "../../world/release-names.ts";
+import { lastRelease } from "../../../src/core/kernel/oldest-peer.ts";
 import {
   momentAfter,
   momentText,

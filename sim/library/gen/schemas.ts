@@ -37,7 +37,7 @@ export type Scenario = {
       /** A message of a peer, a timer, a finished write or an operator's request: 220us unless given, by cost_checkin_us and one signature of check_10k_signatures_ms. */ readonly message?: string;
     };
     /** Internal limits that are made tiny, so that a small fleet fills pages and queues. */ readonly tiny?: ReadonlyArray<"roster-page" | "fleet-page" | "policy-page" | "copy-page" | "reconciliation-page" | "envoy-page" | "whole-fleet" | "fleet-commit" | "exchanges" | "reports">;
-    /** The release that it begins with; the current build unless given. */ readonly release?: "0.6.0" | "0.5.0" | "current";
+    /** The release that it begins with; the current build unless given. */ readonly release?: "0.7.0" | "current";
     /** Settings of single bolts. */ readonly each?: { readonly [name: string]: {
       /** A real server.yaml, from which it takes the settings that the scenario does not give. */ readonly config?: string;
       /** Hostname patterns; {name} stands for the bolt's name. */ readonly patterns?: string | ReadonlyArray<string>;
@@ -63,14 +63,14 @@ export type Scenario = {
       /** How far its wall clock is off at the beginning. */ readonly clock?: string;
       /** The drift of its clock, in ppm. */ readonly drift?: number;
       /** Makes work take time, on a processor with this share of the speed of the benches' machine. */ readonly speed?: string;
-      /** The release that it begins with; the current build unless given. */ readonly release?: "0.6.0" | "0.5.0" | "current";
+      /** The release that it begins with; the current build unless given. */ readonly release?: "0.7.0" | "current";
       /** Not started at the beginning. */ readonly down?: boolean;
     } };
   };
   readonly agents?: {
-    /** The release that it begins with; the current build unless given. */ readonly release?: "0.6.0" | "0.5.0" | "current";
+    /** The release that it begins with; the current build unless given. */ readonly release?: "0.7.0" | "current";
     /** Settings by patterns of hostnames; the first that matches counts. */ readonly each?: { readonly [name: string]: {
-      /** The release that it begins with; the current build unless given. */ readonly release?: "0.6.0" | "0.5.0" | "current";
+      /** The release that it begins with; the current build unless given. */ readonly release?: "0.7.0" | "current";
     } };
     /** With false, enrolled agents ask again a second after a failure or BUSY. */ readonly backoff?: boolean;
     /** With false, agents connect at once after a start or a lost connection. */ readonly spread?: boolean;
@@ -734,11 +734,11 @@ export type Step = {
       /** How the authors of each machine sign it; not unless given. */ readonly signed?: "rightly" | "by too few" | "for other machines" | "for another program" | "under another list";
     }
   | {
-      /** Servers and agents go back to an earlier release, on the same data. */ readonly do: "downgrade";
+      /** Servers and agents go back to the last release, on the same data. */ readonly do: "downgrade";
       /** The servers. One that runs is stopped, and started again. */ readonly bolts?: string | ReadonlyArray<string>;
       /** Hostnames of agents, as a pattern. */ readonly envoys?: string;
       /** How long a server is down for it. */ readonly takes?: string;
-      /** The release; 0.6.0 unless given. */ readonly release?: "0.6.0" | "0.5.0";
+      /** That release. A later build then refuses the scenario, and does not take another. */ readonly release?: "0.7.0";
     }
   | {
       /** Somebody asks how the upgrades of a bolt's agents have gone. */ readonly do: "list-upgrades";

@@ -1,6 +1,6 @@
 /**
  * Checks enrollment tokens (P6) and their revocation (P2). A token lets in only its hostnames, only until it ends or is
- * revoked, and only its count: in total, or at each bolt if it has {id} or is of the last release. A machine is refused
+ * revoked, and only its count: in total, or at each bolt if it has {id}. A machine is refused
  * a token only for one of these reasons.
  */
 import type { Refusal } from "../../../src/core/kernel/refusal.ts";
@@ -89,7 +89,7 @@ export class Tokens {
         clonedAskers: new Set(),
         revocations: [],
         isOfSpanner: sent.to.config.mode === "spanner",
-        isTotal: sent.to.build.release === "current" && !isEphemeralPattern(answer.token.message.pattern),
+        isTotal: !isEphemeralPattern(answer.token.message.pattern),
         contacts,
       });
     } else if (answer.type === "token-revoked" && !isDryRun(sent.request)) {
@@ -324,7 +324,7 @@ export class Tokens {
       if (isRemembered) fail("whose uses are spent");
     } else if (here.length + lasting.filter((use) => this.#isInherited(use, owner, sinceUs)).length > count)
       fail("whose uses were spent at its primary");
-    else if (token.isTotal && lasting.length > count && owner.build.release === "current") {
+    else if (token.isTotal && lasting.length > count) {
       const unknown = lasting.filter(
         (use) => use !== token.uses.at(-1) && !this.#hasToCount(token, use, owner, sinceUs),
       );
@@ -345,8 +345,6 @@ export class Tokens {
     if (this.#isRecalled(use, owner, sinceUs)) return true;
     if (other === null || mayHaveForgotten(scene, other, use.sinceUs)) return false;
     if (other === owner) return true;
-    // For 0.6.0, which asks nobody, and so may admit a machine just after it has told its uses.
-    if (other.build.release !== "current" && use.atUs >= sinceUs) return false;
     const { hostname } = assignment;
     const isOwner =
       hostname !== signed.message.pattern && other.config.patterns.some((one) => matchesText(one, hostname));

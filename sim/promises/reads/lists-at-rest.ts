@@ -37,7 +37,7 @@ export function judgeListsAtRest(evidence: Evidence, audit: Audit, restUs: numbe
         const isAway = machine.seenUs < sinceUs && !machine.agent.mayBeForgotten();
         if (!scene.judges("P5 a machine at rest stays away", isAway)) continue;
         const agent = answer.agents?.get(machine.agent.id)?.version;
-        texts.set(machine.agent.id, row === undefined ? "not listed" : textOf(row, agent, world.installer === null));
+        texts.set(machine.agent.id, row === undefined ? "not listed" : textOf(row, agent));
         if (row !== undefined) judgeKept(evidence, server, machine, row);
       }
       const list = { name: `${server.name} (${source})`, texts };
@@ -51,11 +51,11 @@ export function judgeListsAtRest(evidence: Evidence, audit: Audit, restUs: numbe
   }
 }
 
-/** What is no part of the signed row is compared while its bolt can tell it again, and no bolt has run 0.6.0. */
-function textOf(row: EnvoyReport, agent: string | null | undefined, isCurrent: boolean): string {
+/** What is no part of the signed row is compared while its bolt can tell it again. */
+function textOf(row: EnvoyReport, agent: string | null | undefined): string {
   const { hostname, boltName, fence, generation, status, drift, reachability, lastRun, moving, unserved } = row;
   const text = `${hostname} at ${boltName} ${fence}.${generation}: ${status}, ${drift}, ${reachability}, run ${lastRun}`;
-  if (unserved !== undefined || !isCurrent) return text;
+  if (unserved !== undefined) return text;
   return `${text}, from ${moving?.fromName ?? "nowhere"}, agent ${agent ?? "unknown"}, ${JSON.stringify(row.facts)}`;
 }
 
@@ -66,7 +66,6 @@ function judgeKept({ scene, calm }: Evidence, server: SimProcess, machine: KeyHi
   if (session?.placement.fence !== row.fence || machine.enrolledUs > session.fromUs) return;
   if (row.unserved !== undefined && !isHandedOn) return;
   const isLossless =
-    scene.world.installer === null &&
     !scene.history.hasRewoundSince(machine.knownUs) &&
     !scene.struck.excuses("agent image", [machine.agent]) &&
     !scene.struck.excuses("damage", scene.world.processes);

@@ -6,7 +6,8 @@ import { sha256Hex } from "../../../src/core/kernel/digest.ts";
 import { after, type Micros } from "../../../src/core/kernel/time.ts";
 import { parseHostname } from "../../../src/core/pattern/hostname.ts";
 import type { Signing } from "../../../src/core/policy/signing.ts";
-import { earlierField, lastRelease, type ReleaseName } from "../../world/release-names.ts";
+import { lastRelease } from "../../../src/core/kernel/oldest-peer.ts";
+import { earlierField, type ReleaseName } from "../../world/release-names.ts";
 import { AgentInstallation, archiveOf, upgradeFates } from "../../world/agent-upgrade.ts";
 import { authorsOf } from "../../world/authors.ts";
 import type { SimEnvoy } from "../../world/envoy.ts";
@@ -90,13 +91,15 @@ export const upgradeSteps = [
     },
   }),
   simulatedStep("downgrade", {
-    about: "Servers and agents go back to an earlier release, on the same data.",
+    about: "Servers and agents go back to the last release, on the same data.",
     fields: {
       ...installing,
-      release: earlierField.optional().describe(`The release; ${lastRelease} unless given.`),
+      release: earlierField
+        .optional()
+        .describe("That release. A later build then refuses the scenario, and does not take another."),
     },
     notReal,
-    play: (step, simulator) => install(step.release ?? lastRelease, step, simulator),
+    play: (step, simulator) => install(lastRelease, step, simulator),
   }),
   simulatedStep("list-upgrades", {
     about: "Somebody asks how the upgrades of a bolt's agents have gone.",

@@ -74,7 +74,7 @@ export function nextAside(dataDir: string): string {
  */
 export function folderOfReplaced(dataDir: string, part: string): string | null {
   if (!isRestoring(dataDir)) return dataDir;
-  // For 0.6.0, whose marker is empty.
+  // Stored by 0.6.0: an empty marker.
   const first = Number(loadText(markerPath(dataDir), 64));
   if (!(first > 0)) return null;
   for (let number = first; ; number++) {

@@ -1,5 +1,5 @@
 /** The check `release of NAME`: another bolt, or the other server of a pair, runs a release that is too old. */
-import { boltTooOld, lastRelease, oldestLinked } from "../../core/kernel/oldest-peer.ts";
+import { boltTooOld, lastRelease } from "../../core/kernel/oldest-peer.ts";
 import { codedLine } from "../../core/kernel/refusal.ts";
 import { isOlderVersion } from "../../core/kernel/software-version.ts";
 import type { Finding } from "../status/finding.ts";
@@ -7,27 +7,32 @@ import type { StatusJson } from "../status/status-json.ts";
 import type { SpannerInputs } from "./spanner-checks.ts";
 
 export function releaseFindings({ bolts, self }: StatusJson, { troubles }: Pick<SpannerInputs, "troubles">): Finding[] {
-  return bolts.flatMap((bolt): Finding[] => {
-    const { id, name, version, marks } = bolt;
+  const hasLastRelease = bolts.some(
+    ({ version, marks }) => releaseOf(version) === lastRelease && !marks.includes("fenced"),
+  );
+  return bolts.flatMap(({ id, name, version, marks, linkUp }): Finding[] => {
     const about = { check: `release of ${name}`, bolt: id } as const;
-    const release = version?.split("+")[0];
     const isRefused = troubles?.get(id)?.isTooOld === true;
-    if (id === self || (marks.includes("fenced") && !isRefused)) return [];
-    const wasTooOld = isBefore(version, oldestLinked);
-    if (isRefused || (wasTooOld && bolt.linkUp === false)) {
-      const seen = wasTooOld ? `it was last seen with ${release}, which gets no link` : "it is refused a link";
+    // A version without numbers, as of a simulated bolt, says nothing.
+    const wasTooOld = version !== null && /^\d/u.test(version) && isOlderVersion(version, lastRelease);
+    if (id === self || !(isRefused || wasTooOld)) return [];
+    if (isRefused || (linkUp === false && !marks.includes("fenced"))) {
+      const seen = wasTooOld
+        ? `it was last seen with ${releaseOf(version)}, which gets no link`
+        : "it is refused a link";
       const says = `${seen} (${codedLine(boltTooOld.code, boltTooOld.message)})`;
       return [{ ...about, result: "failed", title: `${name} is too old`, says, next: boltTooOld.next }];
     }
-    if (!isBefore(version, lastRelease)) return [];
-    const says = `it runs ${release}, and this release is made to run only beside ${lastRelease}`;
-    return [
-      { ...about, result: "warning", title: `${name} needs an upgrade`, says, next: `upgrade vigosrv on ${name}` },
-    ];
+    // For 0.7.0, which multicasts its profile in place of a hint while such a member is on its roster.
+    if (!hasLastRelease || linkUp === true || !/^0\.[56]\./u.test(version ?? "")) return [];
+    const says =
+      `it is dead, and was last seen with ${releaseOf(version)}. For its sake, bolts of ${lastRelease} announce new ` +
+      "addresses in a form that this release does not read";
+    const next = `upgrade the bolts of ${lastRelease}, or run vigocli spanner bolt remove ${name}`;
+    return [{ ...about, result: "warning", title: `${name} is too old to return`, says, next }];
   });
 }
 
-/** A version without numbers, as of a simulated bolt, says nothing. */
-function isBefore(version: string | null, release: string): boolean {
-  return version !== null && /^\d/u.test(version) && isOlderVersion(version, release);
+function releaseOf(version: string | null): string | undefined {
+  return version?.split("+")[0];
 }

@@ -243,7 +243,6 @@ export function plainOf(write: Write): PlainWrite {
 
 const offlineFlag = 1;
 const pushedFlag = 2;
-/** Releases up to 0.3.0 pass over this one. */
 const signedOffFlag = 4;
 
 function plainRun({ envoy, run, heldMs }: StoredRun): PlainRun {

@@ -24,7 +24,6 @@ import type { Frame } from "../wire/frame.ts";
 import { decodeFrame, sealFrame } from "../wire/frames.ts";
 import { DatagramGate } from "../wire/gate.ts";
 import type { Signer, Verifier } from "../wire/signatures.ts";
-import { profilePart } from "../wire/profile-parts.ts";
 
 export type DatagramResult =
   | { readonly ok: true; readonly message: PeerNotification }
@@ -53,7 +52,6 @@ export class Codec {
     const keys = required(this.#keys, "datagrams are sent by members only");
     if (message.type === "beacon") return frameDatagram("beacon", signedBytesOf(message.beacon), keys);
     if (message.type === "hint") return frameDatagram("hint", signHint(message.hint, self), keys);
-    if (message.type === "profile") return frameDatagram("profile", profilePart(message.profile, message.part), keys);
     throw new Bug(`a ${message.type} does not go into a datagram`);
   }
 
@@ -118,11 +116,6 @@ export class Codec {
   ): DatagramResult {
     if (message.type === "hint")
       return message.hint.genesis === keys.genesis ? { ok: true, message } : this.#gate.drop("foreign");
-    if (message.type === "profile") {
-      if (message.profile.message.genesis !== keys.genesis) return this.#gate.drop("foreign");
-      // By reference, every part carries the whole profile, so only the first one is passed on.
-      return message.part === 0 ? { ok: true, message } : { ok: false };
-    }
     if (message.type !== "beacon") return this.#gate.drop("malformed");
     const { genesis } = message.beacon.message;
     if (genesis !== keys.genesis) return { ok: false, foreign: { tag: genesisTagOf(genesis), from: source } };

@@ -32,7 +32,7 @@ import type { CarrierOutcome, Ports } from "./ports.ts";
 import { signBeacon } from "../wire/datagram.ts";
 import type { Signer } from "../wire/signatures.ts";
 import { signJoin } from "../wire/join.ts";
-import { softwareLevel } from "../kernel/software-version.ts";
+import { protocolVersion } from "../kernel/oldest-peer.ts";
 import { Damaged } from "../wire/seal.ts";
 
 /** Watches every step; for recordings and traces. */
@@ -387,7 +387,7 @@ export class Driver {
     const token = signerFromSecret(this.#parts.signatures, request.tokenSeed);
     const proof = signJoin(request.claim, this.#self(), token);
     const frame = packet<Frame>(
-      { type: "request", request: { type: "join", proof, page: request.page, level: softwareLevel } },
+      { type: "request", request: { type: "join", proof, page: request.page, version: protocolVersion } },
       codec.encode,
     );
     if ("url" in to) ports.net.join(to, frame, timeout, done);

@@ -15,7 +15,7 @@ import type { Observer } from "./driver.ts";
  * Raise this when a bolt's state changes shape, or when it reacts differently to the same input. A build replays only
  * recordings of its own version.
  */
-export const recordingVersion = 46;
+export const recordingVersion = 47;
 
 /** For each earlier version, a commit whose build replays it. */
 export const replayedBy: ReadonlyMap<unknown, string> = new Map([
@@ -60,6 +60,7 @@ export const replayedBy: ReadonlyMap<unknown, string> = new Map([
   [43, "8fafcffdd"],
   [44, "1432e58"],
   [45, "d5350c2"],
+  [46, "b28d9f2"],
 ]);
 
 /** Receives the lines of a recording. `begin` starts a segment, and the sink may then drop the oldest one. */

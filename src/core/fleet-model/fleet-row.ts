@@ -103,7 +103,7 @@ function rowWith(fields: FleetRowFields, hashed: Uint8Array): FleetRow {
 }
 
 /** The row of an envoy that is served. */
-export type ServedRow = FleetRow & { readonly placedBy: PlacedBy };
+type ServedRow = FleetRow & { readonly placedBy: PlacedBy };
 
 export function isServedRow(row: FleetRow): row is ServedRow {
   return row.placedBy !== "nobody";

@@ -3,7 +3,7 @@
  * that a change rewrites little. Releases without facts pass over these settings.
  *
  * The host facts of a page are in a second setting. That begins with a digest of the page, and counts only while the
- * digest fits, because 0.2.0 rewrites the page alone.
+ * digest fits. Stored by 0.2.0: a page that was rewritten alone.
  */
 
 import { Malformed } from "../kernel/bytes.ts";

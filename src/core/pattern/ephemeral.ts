@@ -86,7 +86,7 @@ export function digitsIn(hostname: string): { readonly from: number; readonly to
   return at < 0 ? null : { from: at - tagDigits - 1, to: at + idDigits };
 }
 
-/** The form is not enough: an earlier release may have let an ordinary machine in under such a name. */
+/** The form is not enough. Stored by 0.2.0: ordinary machines under such a name. */
 export function isEphemeral({ envoy, hostname }: { readonly envoy: string; readonly hostname: string }): boolean {
   const id = idInName.exec(hostname)?.[0];
   return id !== undefined && id === idOf(envoy);

@@ -69,7 +69,7 @@ export function changesWithPlan(before: Policy | null, after: Policy): PolicyCha
 }
 
 /**
- * Whether the policy has the default plan, and no rollout.vgo. The default plan of 0.2.0, which was strict, counts too.
+ * Whether the policy has the default plan, and no rollout.vgo. Stored by 0.2.0: a strict default, which counts too.
  */
 function hasDefaultPlan({ plan, sources }: Policy): boolean {
   if (plan?.tolerate.amount !== 0 || sources.some(({ path }) => path === planPath)) return false;

@@ -16,7 +16,7 @@ export interface IssuedEnrollmentToken {
   readonly madeMs: number;
   readonly expiresMs: number;
   readonly isRevoked: boolean;
-  /** The short keys of the bolts whose addresses it has. Absent if that is not known, as for tokens of 0.4.0. */
+  /** The short keys of the bolts whose addresses it has. Absent if that is not known. Stored by 0.4.0: such tokens. */
   readonly bolts?: readonly string[] | undefined;
   /** Set if its count holds for all bolts together, and not at each. */
   readonly isTotal?: true | undefined;

@@ -1,6 +1,6 @@
 /**
  * What a forgotten machine was called, which its bolt keeps for as long as it has runs of it (EP-110). Each has a
- * setting, since 0.3.0 stores and copies any setting but refuses another table:
+ * setting:
  *
  *   last-name/KEY   40817265-0391557204816693.web.example.com ip-10-0-0-7 10.0.0.7
  *

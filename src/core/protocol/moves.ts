@@ -38,7 +38,7 @@ export interface Drain {
   readonly to: BoltId | null;
   readonly perS: number;
   readonly isPaused: boolean;
-  /** The number of envoys that it began with; earlier releases did not keep it. */
+  /** The number of envoys that it began with. Stored by 0.1-alpha: drains without it. */
   readonly began?: number;
 }
 

@@ -1,6 +1,5 @@
 /** Types for machines that one bolt has handed over, and that have yet to check in at the other. */
 import type { Software } from "../fleet-model/agent.ts";
-import type { ServedRow } from "../fleet-model/fleet-row.ts";
 import type { PackedFacts } from "../fleet-model/packed-facts.ts";
 import type { Placement } from "../fleet-model/placement.ts";
 import type { Health, Presence } from "../fleet-model/run.ts";
@@ -34,16 +33,3 @@ export interface MovingReport {
   readonly sinceMs: number | null;
   readonly isOverdue?: true;
 }
-
-/** For 0.6.0, which tells of a move by these. The stage `moving` says that the source has let the envoy go. */
-export interface MoveNotice {
-  readonly stage: "promised" | "moving" | "arrived" | "removed";
-  /** The envoy's row, with its placement at the target. */
-  readonly row: ServedRow;
-  readonly from: BoltId;
-  readonly to: BoltId;
-  readonly sinceMs: number;
-  readonly heard?: LastHeard | undefined;
-}
-
-export const noticesMax = 128;

@@ -90,8 +90,8 @@ export interface ShownHold extends Hold {
 }
 
 export type PausePeerRequest =
-  /** Accepted once this pause, or its end, is in force at the called bolt. For 0.6.0, it may name none. */
-  | { readonly type: "pause-heard"; readonly id?: string; readonly isEnd: boolean }
+  /** Accepted once this pause, or its end, is in force at the called bolt. */
+  | { readonly type: "pause-heard"; readonly id: string; readonly isEnd: boolean }
   /** All holds that the caller's machines have shown. It replaces the caller's last list. */
   | { readonly type: "shown-holds"; readonly holds: readonly ShownHold[] };
 

@@ -36,7 +36,7 @@ import type { PeerView } from "./status.ts";
 import type { IssuedEnrollmentToken, TokenEnvoys, TokenNote } from "./enrollment-tokens.ts";
 import type { FilePart, FilePartRequest } from "./files.ts";
 import type { DuplicateNotice } from "./duplicates.ts";
-import type { HandedOverEnvoy, MoveNotice } from "./moving.ts";
+import type { HandedOverEnvoy } from "./moving.ts";
 import type { RemovalPeerReply, RemovalPeerRequest } from "./removals.ts";
 import type { MissingReply, MissingRequest, ReportsReply, ReportsRequest } from "./rollout-reports.ts";
 import type { DiskState } from "./disk.ts";
@@ -96,8 +96,6 @@ export type PeerNotification =
   | { readonly type: "row"; readonly row: SignedRow; readonly grounds?: readonly SignedRow[] }
   /** Sent by multicast only. */
   | { readonly type: "hint"; readonly hint: AddressHint }
-  /** For 0.6.0, by multicast only, one datagram for each part. The receiver gets it once, when all parts have arrived. */
-  | { readonly type: "profile"; readonly profile: SignedProfile; readonly part: number }
   /** Whether the sender receives multicast from the receiver, which then need not send unicast. */
   | {
       readonly type: "hearing";
@@ -144,8 +142,8 @@ type BareRequest =
   | { readonly type: "offer"; readonly rows: readonly SignedRow[]; readonly profiles: readonly SignedProfile[] }
   /** Relays the proof of a joining bolt to the minter of its invite; `page`: a page of the reply. */
   | { readonly type: "redeem"; readonly proof: JoinProof; readonly page: number }
-  /** Sent by a joining bolt to the join port. One without a `level` is too old. */
-  | { readonly type: "join"; readonly proof: JoinProof; readonly page: number; readonly level?: number }
+  /** Sent by a joining bolt to the join port. `version` is its `protocolVersion`. */
+  | { readonly type: "join"; readonly proof: JoinProof; readonly page: number; readonly version: number }
   | { readonly type: "newest-beacon"; readonly author: BoltId }
   | { readonly type: "heads"; readonly author: BoltId }
   /** Asks an elder to remove a younger bolt, for an operator.  */
@@ -153,8 +151,6 @@ type BareRequest =
       readonly type: "remove";
       readonly target: BoltId;
       readonly cut: readonly RowId[] | null;
-      /** For 0.6.0, which answers `removed-unasked` only if it is sent this. */
-      readonly readsUnasked?: true;
     }
   /** The ancestry of the ADMIT of the caller, oldest first, for a bolt whose roster does not have it. */
   | { readonly type: "present-ancestry"; readonly rows: readonly SignedRow[]; readonly more: boolean }
@@ -177,8 +173,6 @@ type BareRequest =
     }
   /** Machines have moved from these bolts or to them, so copies of their fleets are to be refreshed. */
   | { readonly type: "fleets-changed"; readonly bolts: readonly BoltId[] }
-  /** For 0.6.0; see old-notices.ts. */
-  | { readonly type: "moving"; readonly notices: readonly MoveNotice[] }
   | ({ readonly type: "newcomers" } & NewcomersReport)
   /** Says that the caller has let these envoys go, and asks which have arrived, with these placements or higher ones. */
   | { readonly type: "arrived"; readonly envoys: readonly HandedOverEnvoy[] }
@@ -239,8 +233,6 @@ type BareRequest =
   | { readonly type: "envoys"; readonly query: EnvoyQuery }
   /** Requests the called bolt's agents below a level, skipping the first `from`. The reply is `old-agents`. */
   | { readonly type: "agents-below"; readonly level: number; readonly from: number }
-  /** For 0.6.0, which asks so up to `oldAgentsLevel`: the same for that level. */
-  | { readonly type: "old-agents"; readonly from: number }
   /** Tells of versions that machines of the caller hold, and that it cannot serve. The reply is `accepted`. */
   | { readonly type: "held-versions"; readonly versions: readonly HeldVersion[] }
   /** Requests the details of an envoy, by hostname, key or the beginning of a key. */

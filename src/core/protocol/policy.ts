@@ -169,9 +169,6 @@ export interface LeavingReport extends Leaving {
   readonly uncounted: readonly string[];
 }
 
-/** The request `old-agents` names no level, and means this one. */
-export const oldAgentsLevel = 5;
-
 /** Agents below some level, as of their last check-in. `level` is null if there was none since their bolt's start. */
 export interface OldAgentsPage {
   readonly agents: readonly { readonly hostname: Hostname; readonly level: number | null }[];

@@ -38,7 +38,7 @@ export interface PushOrder {
   readonly choice: PushSelection;
   /** Only counts the chosen envoys. */
   readonly dryRun: boolean;
-  /** The same in all requests for one order to all bolts; absent from 0.6.0. */
+  /** The same in all requests for one order to all bolts; absent from an order to one bolt. */
   readonly id?: string | undefined;
   /** How often it has followed its envoys to another bolt. */
   readonly hops?: number | undefined;

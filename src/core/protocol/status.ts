@@ -139,7 +139,7 @@ export interface StatusReport {
   readonly phaseWhy: string;
   /** How many pages of the roster a join has received, and how many there are; left out while none arrive. */
   readonly joinProgress?: { readonly received: number; readonly pages: number };
-  /** The software version of the answering server; older and simulated servers leave it out. */
+  /** The software version of the answering server; simulated servers leave it out. */
   readonly version?: string;
   readonly self: BoltId | null;
   readonly name: string;

@@ -33,8 +33,8 @@ export function stageOf(index: RowIndex, policy: RowId, tree: string): Stage | u
 }
 
 /**
- * The version that this POLICY row only repeats for older bolts; undefined for a version of its own. A publish never
- * has the number of an earlier version, so it is not mistaken for the second half of a restatement that a crash cut.
+ * Stored by 0.6.0: restatements. Returns the version that this POLICY row only repeats; undefined for one of its own.
+ * A publish never has the number of an earlier version, so it is not taken for the second half of one that a crash cut.
  */
 export function restatedBy(index: RowIndex, policy: RowId): RowId | undefined {
   const body = index.get(policy)?.message.body;

@@ -51,14 +51,7 @@ export const profileLimits = {
   licenseBytes: 8192,
   versionBytes: 64,
   revoked: 128,
-  /** The bytes of a profile that fit into one datagram. */
-  partBytes: 1_024,
 } as const;
-
-/** The number of datagrams that a profile takes. */
-export function profileParts({ bytes }: SignedProfile): number {
-  return Math.ceil(bytes.length / profileLimits.partBytes);
-}
 
 /*
  * The encoding of profiles follows. Each value has exactly one encoding, and any other bytes are refused, because an

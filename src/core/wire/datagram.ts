@@ -52,9 +52,9 @@ export function datagramKeys(genesis: RowId, spannerId: string): DatagramKeys {
   };
 }
 
-/** In the order of their codes, from 1. For 0.6.0, rows and profiles are still read. */
-const kinds = ["beacon", "row", "profile", "hint"] as const;
-export type DatagramKind = (typeof kinds)[number];
+/** The code of each kind. 2 and 3 are reserved: they were those of rows and profiles. */
+const codes = { beacon: 1, hint: 4 } as const;
+export type DatagramKind = keyof typeof codes;
 
 /** A datagram whose length, magic and tags are right. Its MAC and signature are not checked yet. */
 export interface Framed extends SignedBytes {
@@ -69,6 +69,7 @@ export type DropReason =
   | "magic"
   | "foreign"
   | "foreign-spanner"
+  | "unknown-kind"
   | "unknown-author"
   | "replayed"
   | "rate"
@@ -78,7 +79,7 @@ export type DropReason =
   | "put-off";
 
 export function frameDatagram(kind: DatagramKind, signed: SignedBytes, keys: DatagramKeys): Uint8Array {
-  const kindByte = Uint8Array.of(kinds.indexOf(kind) + 1);
+  const kindByte = Uint8Array.of(codes[kind]);
   const mac = macOf(kindByte, signed, keys);
   return concat(magic, kindByte, keys.spannerTag, keys.genesisTag, mac, signed.signature, signed.payload);
 }
@@ -90,8 +91,8 @@ export function unframeDatagram(bytes: Uint8Array, keys: DatagramKeys): Framed |
   if (!equalBytes(bytes.subarray(0, 4), magic)) return "magic";
   if (!equalBytes(bytes.subarray(5, 9), keys.spannerTag)) return "foreign";
   if (!equalBytes(bytes.subarray(9, 13), keys.genesisTag)) return "foreign-spanner";
-  const kind = kinds[(bytes[4] ?? 0) - 1];
-  if (kind === undefined) return "malformed";
+  const kind = bytes[4] === codes.beacon ? "beacon" : bytes[4] === codes.hint ? "hint" : undefined;
+  if (kind === undefined) return "unknown-kind";
   return {
     kind,
     mac: bytes.slice(13, 21),
@@ -106,7 +107,7 @@ export function foreignTag(bytes: Uint8Array): string {
 }
 
 export function isMacRight(framed: Framed, keys: DatagramKeys): boolean {
-  const kindByte = Uint8Array.of(kinds.indexOf(framed.kind) + 1);
+  const kindByte = Uint8Array.of(codes[framed.kind]);
   return equalBytes(framed.mac, macOf(kindByte, framed, keys));
 }
 

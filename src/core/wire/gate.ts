@@ -20,15 +20,13 @@ import {
   type Stamp,
 } from "./datagram.ts";
 import type { Verifier } from "./signatures.ts";
-import { ProfileAssembly } from "./profile-parts.ts";
-import { checkProfile, checkRow } from "./rows.ts";
 
 /** The newest accepted beacon number of each author. */
 export type HighWater = ReadonlyMap<BoltId, { readonly incarnation: number; readonly number: number }>;
 
 /**
  * How many datagrams may reach the costly signature check each second, and in one burst. Each author has one budget
- * for its beacons and one for its hints; all rows share one, and so do all profiles.
+ * for its beacons and one for its hints.
  */
 const perSecond = 20;
 const burst = 40;
@@ -38,14 +36,13 @@ const copiesRemembered = 2_048;
 
 export type Verdict =
   | { readonly ok: true; readonly message: PeerNotification }
-  | { readonly ok: false; readonly why: DropReason | "incomplete" };
+  | { readonly ok: false; readonly why: DropReason };
 
 export class DatagramGate {
   readonly #buckets = new Map<string, { tokens: number; at: Micros }>();
   readonly #drops = new Map<DropReason, number>();
   /** The MACs of the datagrams that were accepted last, oldest first. */
   readonly #passed = new Set<string>();
-  readonly #profiles = new ProfileAssembly();
 
   readDatagram(bytes: Uint8Array, keys: DatagramKeys, highWater: HighWater, verifier: Verifier, now: Micros): Verdict {
     try {
@@ -61,29 +58,18 @@ export class DatagramGate {
     if (typeof framed === "string") return this.drop(framed);
     const mac = toHex(framed.mac);
     if (this.#passed.has(mac)) return this.drop("replayed");
-    const stamp = framed.kind === "beacon" || framed.kind === "hint" ? readStamp(framed.payload) : null;
+    const stamp = readStamp(framed.payload);
     if (stamp instanceof Malformed) return this.drop("malformed");
-    const unwanted = stamp === null ? undefined : whyDropped(stamp, highWater);
+    const unwanted = whyDropped(stamp, highWater);
     if (unwanted !== undefined) return this.drop(unwanted);
     // The MAC is checked before the rate limit, or anyone who has seen one beacon could use up its author's budget.
     if (!isMacRight(framed, keys)) return this.drop("mac");
-    if (framed.kind === "profile") return this.#judgeProfile(framed, verifier, now);
-    const budget = stamp === null ? "rows" : framed.kind === "hint" ? `hints of ${stamp.author}` : stamp.author;
+    const budget = framed.kind === "hint" ? `hints of ${stamp.author}` : stamp.author;
     if (!this.#spend(budget, now)) return this.drop("rate");
     const message = verifiedMessage(framed, keys, verifier);
     if (message === undefined) return this.drop("signature");
     this.#remember(mac);
     return { ok: true, message };
-  }
-
-  #judgeProfile(part: Framed, verifier: Verifier, now: Micros): Verdict {
-    const whole = this.#profiles.add(part);
-    if (whole === "incomplete") return { ok: false, why: whole };
-    if (whole === "malformed") return this.drop(whole);
-    if (!this.#spend("profiles", now)) return this.drop("rate");
-    const profile = checkProfile(whole, verifier);
-    if (profile instanceof Malformed) return this.drop("signature");
-    return { ok: true, message: { type: "profile", profile, part: 0 } };
   }
 
   /** Checks only a beacon's stamp and its author's rate. Undefined means that the beacon passes. */
@@ -131,10 +117,6 @@ function whyDropped({ author, incarnation, number }: Stamp, highWater: HighWater
 
 /** Undefined when the signature does not hold. */
 function verifiedMessage(framed: Framed, { genesis }: DatagramKeys, verifier: Verifier): PeerNotification | undefined {
-  if (framed.kind === "row") {
-    const row = checkRow(framed, verifier);
-    return row instanceof Malformed ? undefined : { type: "row", row };
-  }
   if (framed.kind === "hint") {
     const hint = checkHint(framed, genesis, verifier);
     return hint instanceof Malformed ? undefined : { type: "hint", hint };

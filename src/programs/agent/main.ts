@@ -62,8 +62,7 @@ const waitDefault = "10m";
 
 const program = createProgram();
 
-// For 0.6.0, whose bootstrap script says `enrol`, also to an installed package.
-addCommonFlags(program.command("enroll").alias("enrol"))
+addCommonFlags(program.command("enroll"))
   .description("Enroll this machine with a token, which it asks for at a terminal.")
   .option("--token <text>", "the token itself, which all users of this machine can then see")
   .option("--token-file <file>", "a file with the token, - for stdin; nobody on the machine sees it then")

@@ -263,7 +263,7 @@ function bootOf(
   state.unsaved.save("the second copies of key and enrollment", () => state.mend());
   state.unsaved.save("the second copy of the authors", () => gate.repair());
   const work = gate.restore(state.loadWork());
-  // An earlier release has noted none, and the first answer of a bolt may replace the catalog.
+  // Stored by 0.6.0: a catalog whose secrets are not noted. The first answer of a bolt may replace it.
   rememberSecretsOf(work, state);
   const unfinished = state.loadUnfinished();
   const hasAuthors = gate.isOn();

@@ -14,11 +14,9 @@ export class UnconfirmedOrders {
   readonly #bolts = new Map<string, NonNullable<UnconfirmedField["unconfirmed"]>[number]>();
 
   note(verb: VerbName, json: AnswerJson): void {
-    const isPause = json.answer === "pause-ordered";
-    // For 0.6.0, which names them only for freezes and holds, and only in `missing`.
-    const bolts = isPause && !json.dryRun ? json.missing : "unconfirmed" in json ? json.unconfirmed : [];
+    const bolts = "unconfirmed" in json ? json.unconfirmed : [];
     for (const one of bolts) this.#bolts.set(one.bolt, one);
-    if (bolts.length > 0) this.#order = { verb, isPause };
+    if (bolts.length > 0) this.#order = { verb, isPause: json.answer === "pause-ordered" };
   }
 
   /** For the JSON that a command prints. */

@@ -1,5 +1,6 @@
 /** Metrics for Prometheus (names begin with vigo_). Gauges are read on each scrape, counters grow with each event. */
 import { Counter, Gauge, Histogram, Registry } from "@prometheus-io/client";
+import type { DropReason } from "../../core/wire/datagram.ts";
 import { ownWithoutPolicy } from "../../adapters/checks/fleet-checks.ts";
 import type { SignatureCounts } from "../../adapters/crypto/ed25519.ts";
 import { noEnvoys } from "../../core/protocol/fleet.ts";
@@ -19,22 +20,7 @@ import { listedTotal } from "../../adapters/status/unserved-json.ts";
 
 // Labels are spelled out here or in the status types, so that a rename in the program cannot change them.
 type AgentRefusals = ReadonlyMap<"no-key" | "bad-key" | "malformed" | "busy" | "attempts" | "replaced", number>;
-export type DropLabel =
-  | "oversize"
-  | "truncated"
-  | "magic"
-  | "foreign"
-  | "foreign-spanner"
-  | "unknown-author"
-  | "replayed"
-  | "rate"
-  | "mac"
-  | "malformed"
-  | "signature"
-  | "put-off"
-  | "spoiled"
-  | "over-budget"
-  | "overrun";
+export type DropLabel = DropReason | "spoiled" | "over-budget" | "overrun";
 
 /** The values that gauges read from a running server. */
 export interface MetricsSource {

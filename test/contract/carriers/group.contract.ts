@@ -28,14 +28,15 @@ export function groupContract(newWorld: () => World): void {
 
 /** Both as a message and as bytes it tells its number. */
 function datagram(number: number): Packet<DatagramMessage> {
-  const message: DatagramMessage = { type: "profile", profile: profileOf("east"), part: number };
+  const { genesis, origin: author } = profileOf("east").message;
+  const message: DatagramMessage = { type: "hint", hint: { genesis, author, incarnation: 1, number, addresses: [] } };
   return packet(message, () => new Uint8Array(datagramBytesMax).fill(number));
 }
 
 function heardBy({ datagrams }: CarriedBolt): number[] {
   const numbers = datagrams.map(({ arrival }) => {
     if (!("message" in arrival)) return arrival.bytes.at(-1) ?? -1;
-    return arrival.message.type === "profile" ? arrival.message.part : -1;
+    return arrival.message.type === "hint" ? arrival.message.hint.number : -1;
   });
   return [...new Set(numbers)].sort((a, b) => a - b);
 }

@@ -7,15 +7,15 @@ import { isAboutSafety } from "../../../sim/releases/safety.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
 import { tempFolder } from "../../support/temp-folder.ts";
 
-const mixed = "bolts: {count: 2, release: 0.6.0}";
+const mixed = "bolts: {count: 2, release: 0.7.0}";
 
 test.each([
-  ["bolts: {count: 2, release: 0.4.0}", "do: found, on: b1", "check out the commit d5350c2a"],
-  [mixed, "do: downgrade, bolts: b1, release: 0.1.0", "check out the commit d5350c2a"],
-  ["bolts: {count: 2, release: 0.5.0}", "do: downgrade, bolts: b1", "Say release: 0.5.0 here too"],
+  ["bolts: {count: 2, release: 0.6.0}", "do: found, on: b1", "check out the commit b28d9f25d"],
+  [mixed, "do: downgrade, bolts: b1, release: 0.5.0", "check out the commit b28d9f25d"],
+  ["agents: {release: 0.4.0}\nbolts: {count: 2}", "do: found, on: b1", "d5350c2a"],
   ["bolts: {count: 2}", "do: upgrade, bolts: b1", "Nothing runs an earlier release"],
   [mixed, "do: downgrade", "needs bolts or envoys"],
-  [mixed, "do: downgrade, bolts: b1, release: current", "0.6.0"],
+  [mixed, "do: downgrade, bolts: b1, release: current", "0.7.0 only"],
   [mixed, "do: upgrade, all: true, bolts: b1", "Leave out"],
   [mixed, "do: upgrade, bolt: b1", "give bolts"],
   [mixed, "do: upgrade, on: b1, bolts: b2", "give only bolts"],
@@ -28,9 +28,9 @@ test.each([
 
 test("without a checkout, or without its history, the refusal says what to do", () => {
   const folder = tempFolder();
-  expect(whyUnavailable("0.6.0", folder)?.next).toContain("clone the repository, run npm ci");
+  expect(whyUnavailable(folder)?.next).toContain("clone the repository, run npm ci");
   for (const path of ["src/core", "node_modules/esbuild"]) mkdirSync(join(folder, path), { recursive: true });
-  expect(whyUnavailable("0.6.0", folder)?.next).toContain("git fetch --unshallow");
+  expect(whyUnavailable(folder)?.next).toContain("git fetch --unshallow");
 });
 
 test("safety is told from the rest by the oracle and the concern of a finding", () => {

@@ -1,11 +1,11 @@
 /** The messages by which bolts join a spanner, are removed from it, and return after a takeover. */
-import { protocolVersion } from "../../kernel/oldest-peer.ts";
 import { readOrThrow } from "../../kernel/bytes.ts";
 import type { RowId } from "../../kernel/id.ts";
 import type { JoinClaim, JoinProof } from "../../protocol/peer.ts";
+import { softwareLevel } from "../../kernel/software-version.ts";
 import { rowLimits, type Addresses } from "../../roster/row.ts";
 import { codec, inline, type Codec, type MessageCodec } from "../codec.ts";
-import { anyBytes, checked, list, listMax, nullable, text, trueOrAbsent, uint32 } from "../fields.ts";
+import { anyBytes, checked, list, listMax, nullable, text, uint32 } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import { checkJoin } from "../join.ts";
 import { boltId, row, rowId } from "./parts.ts";
@@ -47,16 +47,11 @@ const proof: Codec<JoinProof, Pick<wire.Join, "claim" | "keyProof" | "tokenProof
   },
 };
 
-/** Builds before level 4 send no level, which reads as 0. */
-const level: Codec<number | undefined, number> = {
-  pack: (value) => value ?? 0,
-  unpack: (packed) => (packed === 0 ? undefined : packed),
-};
-
 export const join: Codec<Request<"join">, wire.Join> = codec(
   wire.JoinSchema,
-  { proof: inline(proof), page: uint32, level },
-  { version: protocolVersion },
+  { proof: inline(proof), page: uint32, version: uint32 },
+  // For 0.7.0, which refuses a joiner without a level.
+  { level: softwareLevel },
 );
 
 export const redeem: Codec<Request<"redeem">, wire.Join> = codec(
@@ -81,7 +76,6 @@ const cut: Codec<readonly RowId[], wire.Cut> = {
 export const remove: Codec<Request<"remove">, wire.Remove> = codec(wire.RemoveSchema, {
   target: boltId,
   cut: nullable(cut),
-  readsUnasked: trueOrAbsent,
 });
 
 export const removedUnasked: Codec<Reply<"removed-unasked">, wire.RemovedUnasked> = codec(wire.RemovedUnaskedSchema, {

@@ -53,7 +53,6 @@ const requests: Codec<PeerRequest, wire.Request["request"]> = union("a request",
 
   "offer-envoy": named("take", placements.offerEnvoy),
   "offer-expected": named("takeExpected", placements.offerExpected),
-  moving: placements.moving,
   "fleets-changed": named("fleetsChanged", placements.fleetsChanged),
   newcomers: enrollment.newcomers,
   arrived: placements.arrived,
@@ -79,7 +78,6 @@ const requests: Codec<PeerRequest, wire.Request["request"]> = union("a request",
 
   envoys: only("query", queries.envoyQuery),
   envoy: only("envoy", envoyName),
-  "old-agents": named("oldAgents", only("from", uint32)),
   "agents-below": named("agentsBelow", queries.agentsBelow),
   "held-versions": named("heldVersions", queries.heldVersions),
   runs: only("query", queries.runQuery),
@@ -171,20 +169,17 @@ export const replies: Codec<PeerReply, wire.Reply["reply"]> = union("a reply", {
   testimonies: journal.testimonies,
 });
 
-const notifications: Codec<Exclude<PeerNotification, { type: "hint" | "profile" }>, wire.Say["say"]> = union(
-  "a notification",
-  {
-    beacon: only("beacon", beacon),
-    newest: only("beacon", beacon),
-    row: only("row", part.row),
-    hearing: only("multicast", flag),
-  },
-);
+const notifications: Codec<Exclude<PeerNotification, { type: "hint" }>, wire.Say["say"]> = union("a notification", {
+  beacon: only("beacon", beacon),
+  newest: only("beacon", beacon),
+  row: only("row", part.row),
+  hearing: only("multicast", flag),
+});
 
 /** What a `hearing` says of the disk, and the grounds of a `row`, travel beside the oneof. */
 export const notification: Codec<Body<Frame, "notification">, wire.Say> = {
   pack: ({ message, heldMs }) => {
-    if (message.type === "hint" || message.type === "profile") throw new Bug(`a ${message.type} is only multicast`);
+    if (message.type === "hint") throw new Bug(`a ${message.type} is only multicast`);
     const states = message.type === "hearing" ? message.disk : undefined;
     const say: wire.Say = {
       $typeName: wire.SaySchema.typeName,

@@ -1,17 +1,10 @@
 /** The messages by which bolts hand envoys over, take them out, and find out which bolt serves them. */
-import { isServedRow, type ServedRow } from "../../fleet-model/fleet-row.ts";
 import { decodeHealth, encodeHealth } from "../../fleet-model/run-codec.ts";
 import type { Health } from "../../fleet-model/run.ts";
-import { Malformed, readOrThrow } from "../../kernel/bytes.ts";
+import { readOrThrow } from "../../kernel/bytes.ts";
 import { duplicateLimits } from "../../protocol/duplicates.ts";
 import type { TakeOut } from "../../protocol/moves.ts";
-import {
-  noticesMax,
-  type HandedOverEnvoy,
-  type LastHeard,
-  type LastState,
-  type MoveNotice,
-} from "../../protocol/moving.ts";
+import type { HandedOverEnvoy, LastHeard, LastState } from "../../protocol/moving.ts";
 import { expectedMax, locationsMax, takenMax, type EnvoyLocation, type PolicyReference } from "../../protocol/peer.ts";
 import { codec, group, named, type Codec } from "../codec.ts";
 import {
@@ -29,7 +22,7 @@ import {
 } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import { boltId, envoyId, facts, hostname, placement, receipt, rowId } from "./parts.ts";
-import { envoyName, fleetRow, software, type Reply, type Request } from "./peer-parts.ts";
+import { envoyName, software, type Reply, type Request } from "./peer-parts.ts";
 
 const arrivalsMax = 400;
 const placedBy = oneOf(wire.PlacedBy);
@@ -56,32 +49,10 @@ export const superseded: Codec<Reply<"superseded">, wire.Superseded> = codec(wir
   receipt: nullable(receipt),
 });
 
-const servedRow: Codec<ServedRow, Uint8Array> = {
-  pack: fleetRow.pack,
-  unpack: (packed, context) => {
-    const row = fleetRow.unpack(packed, context);
-    if (!isServedRow(row)) throw new Malformed("a move without its envoy");
-    return row;
-  },
-};
-
 const lastHeard: Codec<LastHeard, wire.LastHeard> = codec(wire.LastHeardSchema, {
   seenMs: moment,
   isOffline: flag,
   hasSignedOff: optional(flag),
-});
-
-const notice: Codec<MoveNotice, wire.MoveNotice> = codec(wire.MoveNoticeSchema, {
-  stage: oneOf(wire.MoveStage),
-  row: servedRow,
-  from: boltId,
-  to: boltId,
-  sinceMs: moment,
-  heard: optional(lastHeard),
-});
-
-export const moving: Codec<Request<"moving">, wire.Moving> = codec(wire.MovingSchema, {
-  notices: list(notice, noticesMax),
 });
 
 export const fleetsChanged: Codec<Request<"fleets-changed">, wire.FleetsChanged> = codec(wire.FleetsChangedSchema, {

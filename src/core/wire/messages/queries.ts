@@ -57,12 +57,11 @@ const envoyPosition: Codec<EnvoyPosition, wire.EnvoyPlace> = codec(wire.EnvoyPla
   envoy: envoyId,
 });
 
-/** For 0.6.0, which sends a single word of a filter in a field of its own, and several in a list. */
+/** The words of a filter travel as a list. For 0.7.0, which sends a single word in a field of its own, that is read too. */
 function words<Word extends string, Packed extends number>(word: Codec<Word, Packed, number>) {
   const several = list(word, 8);
   return {
-    one: (given: Words<Word> | null): Packed | undefined => (typeof given === "string" ? word.pack(given) : undefined),
-    many: (given: Words<Word> | null): Packed[] => (typeof given === "string" ? [] : several.pack(given ?? [])),
+    pack: (given: Words<Word> | null): Packed[] => several.pack(typeof given === "string" ? [given] : (given ?? [])),
     read: (one: number | undefined, many: readonly number[], context: Context): Words<Word> | null =>
       many.length > 0 ? several.unpack(many, context) : nullable(word).unpack(one, context),
   };
@@ -85,13 +84,10 @@ type FilterList = "statuses" | "drifts" | "reachabilities" | "policyStates";
 const filter: Codec<EnvoyFilter, Pick<wire.EnvoysAsk, FilterField | FilterList>, wire.EnvoysAsk> = {
   pack: (value) => ({
     ...plainFilter.pack(value),
-    status: statusWords.one(value.status),
-    statuses: statusWords.many(value.status),
-    drift: driftWords.one(value.drift),
-    drifts: driftWords.many(value.drift),
-    reachability: reachabilityWords.one(value.reachability),
-    reachabilities: reachabilityWords.many(value.reachability),
-    policyStates: policyWords.many([value.policyState ?? []].flat()),
+    statuses: statusWords.pack(value.status),
+    drifts: driftWords.pack(value.drift),
+    reachabilities: reachabilityWords.pack(value.reachability),
+    policyStates: policyWords.pack(value.policyState ?? null),
   }),
   unpack: (packed, context) => ({
     ...plainFilter.unpack(packed, context),

@@ -78,6 +78,6 @@ export const policyPageReply: Codec<Reply<"policy-page">, wire.PolicyPageReply> 
 });
 
 export const pauseHeard: Codec<Request<"pause-heard">, wire.PauseHeard> = codec(wire.PauseHeardSchema, {
-  id: optional(hex(pauseLimits.idBytes)),
+  id: hex(pauseLimits.idBytes),
   isEnd: flag,
 });

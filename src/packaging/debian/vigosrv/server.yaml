@@ -21,7 +21,7 @@ checkin:
   # How often agents ask for their policy.
   interval: 5m
 
-# When doctor and the alerts warn: /usr/share/doc/vigosrv/docs/reference/alerts.md
+# When doctor and the alerts warn: /usr/share/doc/vigosrv/docs/reference/checks.md
 #checks:
 #  offline_share: 5% # of the machines may be offline
 #  backup_age: 36h # the last good backup may be this old

@@ -75,7 +75,7 @@ export function bodyDigest(policy: Policy): string {
 
 /** Whether a version is what the user's own folder gives. */
 export function isOwnPolicy(own: Policy, version: Policy): boolean {
-  // For 0.6.0, whose versions have no strict crates.
+  // Stored by 0.6.0: versions without strict crates.
   const unmarked = { ...own, crates: own.crates.map(({ isStrict: _, ...crate }) => crate) };
   return [own, unmarked].some(
     (one) => bodyDigest(one) === bodyDigest(version) || onlyNamesEditions(one, unsigned(version)),

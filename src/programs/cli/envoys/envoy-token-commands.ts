@@ -17,7 +17,7 @@ import {
 import { quoted } from "../../../core/kernel/text.ts";
 import { parsePattern } from "../../../core/pattern/glob.ts";
 import { overlap } from "../../../core/pattern/overlap.ts";
-import { askStatus, isLastRelease } from "../members/status.ts";
+import { askStatus } from "../members/status.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { wallText } from "../../../core/kernel/time.ts";
@@ -384,9 +384,8 @@ async function handOut(
     `Next, on the machine: vigo enroll${file === null ? "" : ` --token${file}`}${authors} && systemctl start vigo`,
   );
   if (install === undefined) return;
-  // For 0.6.0, whose script takes no piped token. The line ends in --token so far.
-  const isAppended = file !== null || "code" in status || isLastRelease(status);
-  const line = isAppended ? `${install}${file ?? " TEXT"}` : withPipedToken(install, "TEXT");
+  // The line ends in --token so far.
+  const line = file === null ? withPipedToken(install, "TEXT") : install + file;
   if (file === null) session.note("In the next line, put the token in place of TEXT.");
   session.note(`Or, to install vigo there too: ${line}${authors}`);
 }

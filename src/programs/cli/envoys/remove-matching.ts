@@ -140,7 +140,6 @@ async function removeAll(
   dryRun: boolean,
 ): Promise<{ readonly removals: readonly Removal[]; readonly lost: Refused | ClientRefused | null }> {
   const removals: Removal[] = [];
-  let remove = removePage;
   let toldMs = session.host.nowMs();
   while (removals.length < envoys.length) {
     if (session.isTable && session.host.nowMs() - toldMs >= progressEveryMs) {
@@ -150,11 +149,10 @@ async function removeAll(
       toldMs = session.host.nowMs();
     }
     try {
-      removals.push(...(await remove(session, envoys.slice(removals.length), dryRun)));
+      removals.push(...(await removePage(session, envoys.slice(removals.length), dryRun)));
     } catch (caught) {
       if (!(caught instanceof Refused || caught instanceof ClientRefused)) throw caught;
-      if (caught.refusal.code !== "NOT_FOUND" || remove === removeSingly) return { removals, lost: caught };
-      remove = removeSingly;
+      return { removals, lost: caught };
     }
   }
   return { removals, lost: null };
@@ -165,20 +163,6 @@ async function removePage(session: Session, left: readonly Removal[], dryRun: bo
   const page = left.slice(0, removalLimits.envoys);
   const { refused } = await session.ask("envoys-remove", { envoys: page.map(({ envoy }) => envoy), dryRun });
   return page.map((one) => withRefusal(one, refused.find(({ envoy }) => envoy === one.envoy)?.refusal));
-}
-
-/** The same at a server of 0.6.0, which has no route for a page. */
-function removeSingly(session: Session, left: readonly Removal[], dryRun: boolean): Promise<Removal[]> {
-  const remove = async (one: Removal): Promise<Removal> => {
-    try {
-      await session.ask("envoy-remove", { envoy: one.envoy, dryRun });
-      return one;
-    } catch (caught) {
-      if (caught instanceof Refused) return withRefusal(one, caught.refusal);
-      throw caught;
-    }
-  };
-  return Promise.all(left.slice(0, removalLimits.envoysAtOnce).map(remove));
 }
 
 function withRefusal(one: Removal, refusal: Removal["refusal"] | undefined): Removal {

@@ -294,13 +294,8 @@ async function exportEntries(
   }
   const read = readerOf(session, "audit-log", filter);
   // Each answer costs a page of every journal, so a long one wastes less.
-  let limit: number = journalLimits.answer;
-  let page = await read({ order: "oldest", limit }).catch((caught: unknown) => {
-    // A server of 0.6.0 refuses that limit.
-    if (refusalIn(caught).code !== "REQUEST_INVALID") throw caught;
-    limit = pageMax;
-    return read({ order: "oldest", limit });
-  });
+  const limit = journalLimits.answer;
+  let page = await read({ order: "oldest", limit });
   if (page.entries.length === 0) requireKnownWords(filter);
   for (const note of page.notes ?? []) session.note(note);
   if (format === "csv" && session.options.headers) session.host.out(csvHeader);

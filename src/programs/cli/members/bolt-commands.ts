@@ -363,8 +363,7 @@ function addRemove(group: Command, host: CliHost): void {
       [],
     )
     .option("--removals-since <time>", "with --cut: undo its removals of machines from this time on, not from that row")
-    .option("--recovery-key-file <file>", "a file with the recovery key, which is never sent")
-    .option("--sign-here", "has no effect: the removal is always signed here", false);
+    .option("--recovery-key-file <file>", "a file with the recovery key, which is never sent");
   withExample(
     command,
     "vigocli spanner bolt remove west-1 --dry-run",

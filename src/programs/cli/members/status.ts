@@ -7,7 +7,7 @@ import type { SightingJson, SightJson, StatusJson } from "../../../adapters/stat
 import { Refused } from "../../../adapters/os/refused.ts";
 import { attachList, unanswered, withExample } from "../actions.ts";
 import { badUsage, type Answer, type Session } from "../session.ts";
-import { boltState, totalOf, type Counters } from "../../../adapters/status/bolt-state.ts";
+import { boltState } from "../../../adapters/status/bolt-state.ts";
 import { statusListing } from "../../../adapters/terminal/status-listing.ts";
 import type { CliHost } from "../host.ts";
 
@@ -45,23 +45,7 @@ export function addStatus(spanner: Command, host: CliHost): void {
 
 /** Fetches the status of the bolt that the session talks to. */
 export async function askStatus(session: Session): Promise<StatusJson> {
-  const { status } = await session.ask("status", {});
-  if (!isLastRelease(status)) return status;
-  // For 0.6.0, whose counters lack the machines that are on their way, and which does not say what a drain waits for.
-  const withArriving = (id: string, counters: Counters): Counters =>
-    totalOf([{ counters }, ...(status.arriving ?? []).filter(({ bolt }) => bolt === id)]);
-  const bolts = status.bolts.map((bolt) => ({
-    ...bolt,
-    counters: withArriving(bolt.id, bolt.counters),
-    ...(bolt.marks.includes("draining") && { awaited: bolt.counters.envoys }),
-  }));
-  const recounted = Object.entries(status.recounted ?? {}).map(([id, one]) => [id, withArriving(id, one)] as const);
-  return { ...status, bolts, ...(recounted.length > 0 && { recounted: Object.fromEntries(recounted) }) };
-}
-
-/** For 0.6.0: whether the server runs that release. */
-export function isLastRelease({ version }: StatusJson): boolean {
-  return version?.startsWith("0.6.") === true;
+  return (await session.ask("status", {})).status;
 }
 
 /**

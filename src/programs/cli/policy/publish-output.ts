@@ -9,7 +9,6 @@
  * stacks/ is the folder that a policy is written in. The "live" version is the one that machines get, and a "tree" is
  * the digest of a policy.
  */
-import { askStatus, isLastRelease } from "../members/status.ts";
 import { changingLines, unableText, unmatchedText } from "../../../adapters/wording/applied-text.ts";
 import { previewLines } from "../../../adapters/status/rollout-text.ts";
 import { InvalidArgumentError, Option, type Command } from "commander";
@@ -64,15 +63,8 @@ export async function deliveryOf(
 ): Promise<Pick<VerbInput<"config-publish">, "staging" | "despite">> {
   return {
     ...(staged === true ? { staging: "staged" } : now === true ? { staging: "now" } : {}),
-    ...(await despiteFor(session, despite)),
+    ...(despite && { despite: [...despite] }),
   };
-}
-
-/** The input for --despite. */
-export async function despiteFor(session: Session, codes?: readonly Override[]): Promise<{ despite?: Override[] }> {
-  if (codes === undefined) return {};
-  // For 0.6.0, which would refuse the field. Of the refusals that it waives, only those of vigocli can come there.
-  return isLastRelease(await askStatus(session)) ? {} : { despite: [...codes] };
 }
 
 /** The option --despite, for these refusals. */

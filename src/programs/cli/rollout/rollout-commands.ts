@@ -18,7 +18,6 @@ import type { CliHost } from "../host.ts";
 import { serverReader } from "../policy/policy-diff.ts";
 import {
   asSigning,
-  despiteFor,
   despiteOption,
   showDryRun,
   showPublished,
@@ -128,7 +127,7 @@ function addOrders(group: Command, host: CliHost): void {
     .addOption(despiteOption(["BOLT_CUT_OFF"]));
   withExample(skip, "vigocli rollout skip west-1");
   attachMutation<{ despite?: Override[] }>(skip, host, async (session, { despite, dryRun }, [bolt = "", version]) => {
-    const input = { bolt, version: numberOf(version), dryRun, ...(await despiteFor(session, despite)) };
+    const input = { bolt, version: numberOf(version), dryRun, ...(despite && { despite: [...despite] }) };
     const ordered = await session.ask("rollout-skip", input);
     const without = `without ${bolt}`;
     showOrdered(session, ordered, `let $ go on ${without}`, `$ goes on ${without}`, `$ goes ${without} already`);

@@ -10,7 +10,7 @@ const waitMs = 20_000;
 export const unreported = "The server has not reported the result. Check its log.";
 
 /**
- * Sends SIGHUP and returns whether success was reported. Throws `Refused` (RELOAD_REFUSED). A server that is older or
+ * Sends SIGHUP and returns whether success was reported. Throws `Refused` (RELOAD_REFUSED). A server that is
  * still starting reports the result only in its log.
  */
 export async function reloadServer(session: Session, pid: number): Promise<boolean> {

@@ -4,14 +4,14 @@ import { Malformed, VerificationDeferred } from "../../../../src/core/kernel/byt
 import { sha256 } from "../../../../src/core/kernel/digest.ts";
 import { ofMs } from "../../../../src/core/kernel/time.ts";
 import type { Verifier } from "../../../../src/core/wire/signatures.ts";
-import { datagramKeys } from "../../../../src/core/wire/datagram.ts";
+import { datagramKeys, frameDatagram, signHint } from "../../../../src/core/wire/datagram.ts";
 import { decodeFrame, encodeFrame } from "../../../../src/core/wire/frames.ts";
 import { DatagramGate } from "../../../../src/core/wire/gate.ts";
 import { checkRow } from "../../../../src/core/wire/rows.ts";
 import { createBoundedVerifier } from "../../../../src/adapters/crypto/bounded-verifier.ts";
 import { buildEdge } from "../../../support/edge-signatures.ts";
 import { signatures as standIn, someRows } from "../../../support/durable-writes.ts";
-import { datagramOf } from "../../../support/datagrams.ts";
+import { signerOf, toySignatures } from "../../../support/toy-signatures.ts";
 
 const odd = buildEdge({ seed: 21, keyTorsion: 0, rTorsion: 1 });
 
@@ -50,7 +50,7 @@ test("SE-4 T21 strangers bring 512 new keys at once and 64 a second; members and
   expect(strangers.verify(odd.publicKey, odd.bytes, odd.signature)).toBe(true);
 });
 
-test("SE-101 a row of which a signature was put off is dropped as a whole, by gate, frame and hand alike", () => {
+test("SE-101 a message of which a signature was put off is dropped as a whole, by gate, frame and hand alike", () => {
   const [row] = someRows(1);
   if (row === undefined) throw new Error("no row");
   const spent: Verifier = {
@@ -60,11 +60,13 @@ test("SE-101 a row of which a signature was put off is dropped as a whole, by ga
     },
   };
   const keys = datagramKeys(row.message.id, "test");
-  const datagram = datagramOf({ row }, keys);
-  if (datagram === undefined) throw new Error("it fits");
+  const { origin: author, id: genesis } = row.message;
+  const hint = signHint({ genesis, author, incarnation: 1, number: 1, addresses: [] }, signerOf(author));
+  const datagram = frameDatagram("hint", hint, keys);
+  const known = new Map([[author, { incarnation: 1, number: 1 }]]);
   const gate = new DatagramGate();
-  expect(gate.readDatagram(datagram, keys, new Map(), spent, ofMs(1))).toEqual({ ok: false, why: "put-off" });
-  expect(gate.readDatagram(datagram, keys, new Map(), standIn, ofMs(2))).toMatchObject({ ok: true });
+  expect(gate.readDatagram(datagram, keys, known, spent, ofMs(1))).toEqual({ ok: false, why: "put-off" });
+  expect(gate.readDatagram(datagram, keys, known, toySignatures, ofMs(2))).toMatchObject({ ok: true });
   const frame = encodeFrame({ type: "notification", message: { type: "row", row }, heldMs: 0 });
   expect(decodeFrame(frame, spent)).toBeInstanceOf(VerificationDeferred);
   expect(decodeFrame(frame, standIn)).not.toBeInstanceOf(Malformed);

@@ -259,7 +259,7 @@ test.each(["is only behind", "has a row of its own too"])(
   },
 );
 
-test("RO-11 such a page is still sent, since a bolt of an earlier release cannot fetch past it", () => {
+test("RO-11 such a page is still sent", () => {
   const script = spanner("b", "c");
   const unaware = rosterOf(script.rows);
   const cut = [script.lastOf("b")];

@@ -73,7 +73,6 @@ test("the enums keep the numbers that released builds send", () => {
     MachineContact: "none local remote",
     MoveOrder: "start pause resume status activate cancel rebalance rebalance_stop rebalance_status",
     MoveReason: "ordered pattern spread pin",
-    MoveStage: "promised moving arrived removed",
     MoveState: "active draining paused drained rebalancing",
     Phase: "standalone unadmitted founding joining member orphaned leaving left removed",
     PlacedBy: "route operator drain",

@@ -4,7 +4,6 @@ import { Malformed } from "../../../../src/core/kernel/bytes.ts";
 import { inDomain, sha256 } from "../../../../src/core/kernel/digest.ts";
 import { toHex } from "../../../../src/core/kernel/hex.ts";
 import type { RowId } from "../../../../src/core/kernel/id.ts";
-import { required } from "../../../../src/core/kernel/assert.ts";
 import { ofMs } from "../../../../src/core/kernel/time.ts";
 import { noEnvoys, noFleet, type Beacon } from "../../../../src/core/protocol/fleet.ts";
 import {
@@ -47,7 +46,7 @@ function changed(bytes: Uint8Array, at: number): Uint8Array {
   return bytes.map((byte, index) => (index === at ? byte ^ 1 : byte));
 }
 
-const good = required(datagramOf({ beacon: signBeacon(beacon(), author) }, keys), "a beacon fits");
+const good = datagramOf(signBeacon(beacon(), author), keys);
 
 test("WI-1 T15 T23 T27 each kind of wrong datagram is dropped for its reason, and counted", () => {
   const gate = new DatagramGate();
@@ -59,7 +58,7 @@ test("WI-1 T15 T23 T27 each kind of wrong datagram is dropped for its reason, an
     "foreign-spanner": frameDatagram("beacon", signedBeacon(), datagramKeys(other, "prod")),
     malformed: changed(good, 85),
     "unknown-author": changed(good, 86),
-    replayed: required(datagramOf({ beacon: signBeacon(beacon({ number: 4 }), author) }, keys), "fits"),
+    replayed: datagramOf(signBeacon(beacon({ number: 4 }), author), keys),
     mac: changed(good, 13),
     signature: frameDatagram("beacon", { ...signedBeacon(), signature: new Uint8Array(64) }, keys),
   };
@@ -83,10 +82,7 @@ test("WI-1 T15 strangers who know no key of the spanner cost no signature, and n
 test("WI-1 T16 T19 an older number is dropped, a new incarnation passes however high the numbers were", () => {
   const high: HighWater = new Map([[author.id, { incarnation: 1, number: Number.MAX_SAFE_INTEGER - 1 }]]);
   expect(whyOf(judge(good, new DatagramGate(), high))).toBe("replayed");
-  const fresh = required(
-    datagramOf({ beacon: signBeacon(beacon({ incarnation: 2, number: 0 }), author) }, keys),
-    "fits",
-  );
+  const fresh = datagramOf(signBeacon(beacon({ incarnation: 2, number: 0 }), author), keys);
   expect(whyOf(judge(fresh, new DatagramGate(), high))).toBe("taken");
 });
 
@@ -96,7 +92,7 @@ test("WI-10 T21 one author has a budget, which grows back and is not that of oth
   const marks: HighWater = new Map([...known, [second.id, { incarnation: 1, number: 5 }]]);
   let number = 100;
   const next = (name: typeof author): Uint8Array =>
-    required(datagramOf({ beacon: signBeacon(beacon({ author: name.id, number: number++ }), name) }, keys), "fits");
+    datagramOf(signBeacon(beacon({ author: name.id, number: number++ }), name), keys);
   const said = Array.from({ length: 60 }, () =>
     whyOf(gate.readDatagram(next(author), keys, marks, signatures, ofMs(0))),
   );

@@ -16,22 +16,17 @@ import { hintedAddressesMax, type AddressHint } from "../../../../src/core/proto
 import { rowLimits } from "../../../../src/core/roster/row.ts";
 import { DatagramGate } from "../../../../src/core/wire/gate.ts";
 import type { Verifier } from "../../../../src/core/wire/signatures.ts";
-import { profilePart } from "../../../../src/core/wire/profile-parts.ts";
-import { signProfile, signRow } from "../../../../src/core/wire/rows.ts";
 import { keyOf, signerOf, toySignatures } from "../../../support/toy-signatures.ts";
 import { datagramOf } from "../../../support/datagrams.ts";
 
 const genesis = "1a".repeat(32) as RowId;
 const keys = datagramKeys(genesis, "prod");
 const east = signerOf(keyOf("east"));
-const nobody = new Map<never, never>();
+const known = new Map([[east.id, { incarnation: 1, number: 1 }]]);
 
-/** The claim of this number as a datagram. */
-function claim(seq: number, patterns: readonly string[] = ["*.east"]): Uint8Array {
-  const place = { genesis, prev: genesis, seen: genesis, wallMs: 5, incarnation: 1 };
-  const head = { ...place, origin: east.id, seq, rank: seq };
-  const row = signRow({ header: head, body: { kind: "claim", patterns } }, east, toySignatures);
-  return frameDatagram("row", signedBytesOf(row), keys);
+/** The hint of this number as a datagram. */
+function hintOf(number: number, addresses: readonly string[] = ["east:1530"]): Uint8Array {
+  return frameDatagram("hint", signHint({ genesis, author: east.id, incarnation: 1, number, addresses }, east), keys);
 }
 
 function beacon(number: number): Beacon {
@@ -41,7 +36,7 @@ function beacon(number: number): Beacon {
 
 /** The beacon of this number as a datagram. */
 function beaconOf(number: number, under = keys): Uint8Array {
-  return required(datagramOf({ beacon: signBeacon(beacon(number), east) }, under), "fits");
+  return datagramOf(signBeacon(beacon(number), east), under);
 }
 
 /** A verifier that counts what it is asked. */
@@ -59,30 +54,30 @@ function judging(
   verifier: Verifier = toySignatures,
 ): (bytes: Uint8Array, at?: Micros) => string {
   return (bytes, at = ofMs(0)) => {
-    const judged = gate.readDatagram(bytes, keys, nobody, verifier, at);
+    const judged = gate.readDatagram(bytes, keys, known, verifier, at);
     return judged.ok ? judged.message.type : judged.why;
   };
 }
 
-test("WI-10 T16 T21 copies of a row that passed are dropped before signature and budget", () => {
+test("WI-10 T16 T21 copies of a hint that passed are dropped before signature and budget", () => {
   const { verifier, asked } = counting();
   const judge = judging(new DatagramGate(), verifier);
-  const first = claim(1);
-  expect(judge(first)).toBe("row");
+  const first = hintOf(1);
+  expect(judge(first)).toBe("hint");
   for (let copy = 0; copy < 200; copy++) expect(judge(first)).toBe("replayed");
   expect(asked()).toBe(1);
-  // The copies left the budget as it was: 39 more rows pass at this moment.
-  const later = Array.from({ length: 60 }, (_, at) => judge(claim(at + 2)));
-  expect(later.filter((said) => said === "row")).toHaveLength(39);
+  // The copies left the budget as it was: 39 more hints pass at this moment.
+  const later = Array.from({ length: 60 }, (_, at) => judge(hintOf(at + 2)));
+  expect(later.filter((said) => said === "hint")).toHaveLength(39);
   expect(later.at(-1)).toBe("rate");
   expect(asked()).toBe(40);
 });
 
-test("WI-10 T21 rows have a budget that grows by 20 a second and never beyond 40", () => {
+test("WI-10 T21 an author's hints have a budget that grows by 20 a second and never beyond 40", () => {
   const judge = judging();
   let seq = 0;
   const passed = (tries: number, at: Micros): number =>
-    Array.from({ length: tries }, () => judge(claim(++seq), at)).filter((said) => said === "row").length;
+    Array.from({ length: tries }, () => judge(hintOf(++seq), at)).filter((said) => said === "hint").length;
   expect(passed(50, ofMs(0))).toBe(40);
   expect(passed(50, ofMs(500))).toBe(10);
   expect(passed(50, ofMs(600_000))).toBe(40);
@@ -90,12 +85,12 @@ test("WI-10 T21 rows have a budget that grows by 20 a second and never beyond 40
 
 test("WI-10 T21 the last 2,048 datagrams are remembered, and no more are held", () => {
   const judge = judging();
-  const rows = Array.from({ length: 2_049 }, (_, at) => claim(at + 1));
-  for (const [at, row] of rows.entries()) expect(judge(row, ofMs(at * 100))).toBe("row");
-  const first = required(rows[0], "many");
-  const second = required(rows[1], "many");
+  const hints = Array.from({ length: 2_049 }, (_, at) => hintOf(at + 1));
+  for (const [at, hint] of hints.entries()) expect(judge(hint, ofMs(at * 100))).toBe("hint");
+  const first = required(hints[0], "many");
+  const second = required(hints[1], "many");
   expect(judge(second, ofMs(600_000))).toBe("replayed");
-  expect(judge(first, ofMs(600_000))).toBe("row");
+  expect(judge(first, ofMs(600_000))).toBe("hint");
 });
 
 test("WI-10 T15 T16 T21 whoever has seen a bolt's beacons cannot use up its budget, forging or repeating them", () => {
@@ -120,65 +115,36 @@ test("WI-10 T15 T16 T21 whoever has seen a bolt's beacons cannot use up its budg
   expect(asked()).toBe(2);
 });
 
-test("WI-10 T15 a row that did not pass is not remembered: the genuine one comes through behind it", () => {
+test("WI-10 T15 a hint that did not pass is not remembered: the genuine one comes through behind it", () => {
   const judge = judging();
-  const genuine = claim(1);
+  const genuine = hintOf(1);
   const forged = genuine.slice();
   forged.set([required(forged.at(-1), "bytes") ^ 1], forged.length - 1);
   expect(judge(forged)).toBe("mac");
   const unsigned = { payload: genuine.slice(85), signature: new Uint8Array(64) };
-  expect(judge(frameDatagram("row", unsigned, keys))).toBe("signature");
+  expect(judge(frameDatagram("hint", unsigned, keys))).toBe("signature");
   // Else a forger would push the genuine ones out of memory.
-  expect(judge(frameDatagram("row", unsigned, keys))).toBe("signature");
-  expect(judge(genuine)).toBe("row");
+  expect(judge(frameDatagram("hint", unsigned, keys))).toBe("signature");
+  expect(judge(genuine)).toBe("hint");
 });
 
 test("WI-1 T23 what is over 1,200 bytes is not read, down to the byte", () => {
   const judge = judging();
-  const patterns = (last: number): string[] => [...Array.from({ length: 7 }, () => "a".repeat(110)), "b".repeat(last)];
-  let length = 1;
-  while (claim(1, patterns(length)).length < datagramBytesMax) length++;
-  const fits = claim(1, patterns(length));
-  const over = claim(1, patterns(length + 1));
-  expect({ fits: fits.length, over: over.length }).toEqual({ fits: datagramBytesMax, over: datagramBytesMax + 1 });
-  expect(judge(fits)).toBe("row");
-  expect(judge(over)).toBe("oversize");
+  const padded = (length: number): Uint8Array => Uint8Array.from({ length }, (_, at) => genuine[at] ?? 0);
+  const genuine = hintOf(1);
+  expect(judge(padded(datagramBytesMax))).toBe("mac");
+  expect(judge(padded(datagramBytesMax + 1))).toBe("oversize");
 });
 
-test("WI-1 T15 a kind nobody knows, and a beacon as a row or a row as a beacon, are dropped", () => {
-  const sent = beaconOf(1);
-  const of = (kind: number, bytes: Uint8Array): Uint8Array => bytes.map((byte, at) => (at === 4 ? kind : byte));
-  const marks = new Map([[east.id, { incarnation: 1, number: 1 }]]);
-  const why = (bytes: Uint8Array): string => {
-    const judged = new DatagramGate().readDatagram(bytes, keys, marks, toySignatures, ofMs(0));
-    return judged.ok ? "taken" : judged.why;
-  };
-  expect(why(sent)).toBe("taken");
-  expect(why(of(0, sent))).toBe("malformed");
-  expect(why(of(5, sent))).toBe("malformed");
-  // The kind is under the MAC.
-  expect(why(of(2, sent))).toBe("mac");
-  expect(why(frameDatagram("row", signedBytesOf(signBeacon(beacon(1), east)), keys))).toBe("signature");
-});
-
-test("a profile passes with the last of its parts, in any order, and not with a changed one", () => {
-  const register = { genesis, origin: east.id, term: 0, incarnation: 1, seq: 1, state: "active" as const, revoked: [] };
-  const files = { caCertificate: new Uint8Array(500), license: new Uint8Array(2_000), softwareVersion: "1" };
-  const profile = signProfile({ ...register, ...files, addresses: { grpc: ["a:1"], api: [] }, tlsPin: "" }, east);
+test("WI-1 T15 the codes of the kinds stay, and any other kind is dropped, as is a beacon sent as a hint", () => {
   const judge = judging();
-  const send = (number: number, lastByte?: number): string => {
-    const part = profilePart(profile, number);
-    if (lastByte !== undefined) part.payload.fill(lastByte, -1);
-    return judge(frameDatagram("profile", part, keys));
-  };
-  expect(send(2)).toBe("incomplete");
-  expect(send(0)).toBe("incomplete");
-  expect(send(0)).toBe("incomplete");
-  expect(send(1)).toBe("profile");
-  expect(send(0)).toBe("incomplete");
-  expect(send(1, 7)).toBe("incomplete");
-  expect(send(2)).toBe("signature");
-  expect(send(3)).toBe("malformed");
+  const as = (kind: number): Uint8Array => beaconOf(1).with(4, kind);
+  expect([beaconOf(1)[4], hintOf(1)[4]]).toEqual([1, 4]);
+  for (const kind of [0, 2, 3, 5]) expect(judge(as(kind))).toBe("unknown-kind");
+  // The kind is under the MAC.
+  expect(judge(as(4))).toBe("mac");
+  expect(judge(frameDatagram("hint", signedBytesOf(signBeacon(beacon(1), east)), keys))).toBe("signature");
+  expect(judge(as(1))).toBe("beacon");
 });
 
 test("GS-122 T15 T16 a hint passes once, if it is fresh and its author has signed it for this spanner", () => {

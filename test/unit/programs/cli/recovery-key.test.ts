@@ -51,11 +51,8 @@ test("KE-11 a dry run signs nothing, even when the server answers it with a draf
   expect(sent).toEqual({ requests: 1, isSent: false });
 });
 
-test.each(["--yes", "--dry-run", "--yes --sign-here"])(
-  "KE-101 a server that poses as an old one gets no key with %s",
-  async (options) => {
-    const outcome = await remove(unknown, options);
-    expect(outcome.err).toMatch(/NOT_FOUND.*upgrade the server/su);
-    expect(outcome.isSent).toBe(false);
-  },
-);
+test.each(["--yes", "--dry-run"])("KE-101 a server that poses as an old one gets no key with %s", async (options) => {
+  const outcome = await remove(unknown, options);
+  expect(outcome.err).toMatch(/NOT_FOUND.*upgrade the server/su);
+  expect(outcome.isSent).toBe(false);
+});

@@ -2,7 +2,6 @@
 import { expect, test } from "vitest";
 import type { AnswerJson } from "../../../../src/programs/admin-api/verbs.ts";
 import type { EnvoyReport } from "../../../../src/core/protocol/envoys.ts";
-import { Refused } from "../../../../src/adapters/os/refused.ts";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
 import { east, envoyReport, json, runAt, type Answers } from "../../../support/cli-world.ts";
 
@@ -115,19 +114,6 @@ test("one refusal does not keep the others", async () => {
   expect(code).toBe(5);
   expect(out).toMatch(/^web-1\S+ .* OWNER_UNAVAILABLE$/mu);
   expect(err).toMatch(/Taken out of the fleet: 2 envoys.*OWNER_UNAVAILABLE: 1 envoy of 3 could not be removed\./su);
-});
-
-test("a server of 0.6.0 gets one request for each", async () => {
-  const answers: Answers = (verb, input) => {
-    if (verb === "envoys") return fleet([9, 9])(verb, input);
-    if (verb === "envoys-remove") throw new Refused({ code: "NOT_FOUND", message: "There is nothing here." });
-    const { envoy, hostname } = envoyReport(0);
-    if ((input as { envoy: string }).envoy !== envoy) throw new Refused({ code: "BUSY", message: "It is busy." });
-    const where = { bolt: east, name: "east-1", kind: "remove", missing: [] } as const;
-    return json({ type: "taken-out", envoy, hostname, ...where, dryRun: false });
-  };
-  const { out } = await runAt("envoys remove --since 7d --yes -o json", answers);
-  expect(JSON.parse(out)).toMatchObject({ envoys: [{ refusal: null }, { refusal: { code: "BUSY" } }] });
 });
 
 test("many go in pages, with progress; a server that is gone ends it with what was done", async () => {

@@ -259,19 +259,10 @@ test("--wait reads the last run of a failing machine once, by its number, and as
   expect(asked.filter(({ verb }) => verb === "runs" || verb === "run-show")).toMatchObject(read);
 });
 
-test.each([
-  ["0.6.0", undefined],
-  ["0.7.0", ["BOLT_CUT_OFF"]],
-])("a skip with --despite sends a server of %s the codes %j", async (version, despite) => {
-  const { asked } = await runAt("rollout skip west-1 --despite BOLT_CUT_OFF", (verb) => {
-    if (verb !== "status") return json({ type: "refused", refusal: baseLoading, row: null });
-    const answer = json({ type: "status", status: statusReport() });
-    return "status" in answer
-      ? ({ ...answer, status: { ...(answer.status as object), version } } as typeof answer)
-      : answer;
-  });
-  const skips = asked.filter(({ verb }) => verb === "rollout-skip");
-  expect(skips.map(({ input }) => (input as { despite?: unknown }).despite)).toEqual([despite]);
+test("a skip with --despite sends the codes", async () => {
+  const line = "rollout skip west-1 --despite BOLT_CUT_OFF";
+  const { asked } = await runAt(line, () => json({ type: "refused", refusal: baseLoading, row: null }));
+  expect(asked).toMatchObject([{ verb: "rollout-skip", input: { despite: ["BOLT_CUT_OFF"] } }]);
 });
 
 test("--wait without waves ends with 7 once another version is live", async () => {

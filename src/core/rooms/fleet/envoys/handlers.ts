@@ -1,5 +1,4 @@
 /** The requests that the envoys room answers, and where the replies of other bolts go. */
-import { oldAgentsLevel } from "../../../protocol/policy.ts";
 import type { OutcomeHandlers, RequestHandlers } from "../../room.ts";
 import { keepDuplicate } from "./check-in/duplicates.ts";
 import * as tokens from "./enrollment/enrollment-tokens.ts";
@@ -11,7 +10,6 @@ import * as handOver from "./moves/hand-over.ts";
 import { answerWhere, locatedReply, where } from "./records/lookup.ts";
 import { takeHanded } from "./moves/arrivals.ts";
 import { askSoon, changeRows, onAsked } from "./moves/departures.ts";
-import { handedIn } from "./moves/old-notices.ts";
 import * as pushes from "./push/push.ts";
 import * as moving from "./moves/rebalance.ts";
 import * as refusals from "./refusals.ts";
@@ -64,10 +62,6 @@ export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHa
       ...removalRequests(room, ctx),
       "offer-envoy": (request, call, from) => handOver.takeOffer(room, call, from, request, ctx),
       "offer-expected": (request, call, from) => handOver.takeOffer(room, call, from, request, ctx),
-      moving: ({ notices }, call, from) => {
-        takeHanded(room, null, from, handedIn(notices, from), ctx);
-        ctx.respond(call, { type: "accepted" });
-      },
       arrived: ({ envoys }, call, from) => takeHanded(room, call, from, envoys, ctx),
       "fleets-changed": ({ bolts }, call, from) => {
         ctx.emit({ type: "fleets-changed", bolts });
@@ -105,9 +99,6 @@ export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHa
       "enrollment-token-uses": (request, call, from) => ctx.respond(call, tokens.tokenUses(room, request, from, world)),
       "agents-below": ({ level, from }, call) =>
         ctx.respond(call, { type: "old-agents", ...room.served.old.page(level, from) }),
-      // For 0.6.0, which asks so before it publishes a policy of a low level.
-      "old-agents": ({ from }, call) =>
-        ctx.respond(call, { type: "old-agents", ...room.served.old.page(oldAgentsLevel, from) }),
       expected: (_, call) => ctx.respond(call, enrollment.expectedReply(room, world)),
       "revoke-enrollment-token": (request, call) =>
         tokens.revokeHere(room, { type: "peer", call }, request, request.dryRun, ctx),

@@ -49,7 +49,7 @@ import type { FleetContext } from "../world.ts";
 
 /** A token that this bolt remembers until it expires: one it made, or revoked in place of its maker. */
 export interface KeptEnrollmentToken extends IssuedEnrollmentToken {
-  /** The spanner it admits to; missing on disks of older builds. */
+  /** The spanner it admits to. Stored by 0.1-alpha: tokens without it. */
   readonly genesis?: RowId | undefined;
   /** The bolt that made it, unless that is this one. */
   readonly issuer?: BoltId | undefined;
@@ -225,7 +225,7 @@ export interface EnvoysContinuations {
     /** `taken` are those of the `envoys` whose last state is being stored. A notice has no `call` to answer. */
     | {
         readonly type: "listed";
-        readonly call: CallId | null;
+        readonly call: CallId;
         readonly from: BoltId;
         readonly envoys: readonly HandedOverEnvoy[];
         readonly taken: readonly HandedOverEnvoy[];

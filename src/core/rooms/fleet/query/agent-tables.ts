@@ -18,7 +18,6 @@ import {
 import type { BoltId } from "../../../kernel/id.ts";
 import { fleetLimits, type TablePart, type TableRequest } from "../../../protocol/fleet.ts";
 import { limitOf } from "../../../protocol/tiny-limits.ts";
-import { runsEarlierRelease } from "../../../roster/releases.ts";
 import type { CallId, CallOutcome, World } from "../../context.ts";
 import { queryLimits, type HeldTable, type QueryContext, type QueryRoom, type TablePull } from "./state.ts";
 import { invariant } from "../../../kernel/assert.ts";
@@ -76,13 +75,8 @@ function askNextPeer(room: QueryRoom, asked: readonly BoltId[], first: BoltId | 
   const authors = requests.map(({ author }) => author).filter(mayAsk);
   const others = (): BoltId[] => ctx.world.roster.view().members.flatMap(({ id }) => (mayAsk(id) ? id : []));
   const peer = first !== undefined && mayAsk(first) ? first : ctx.random.pick(authors.length > 0 ? authors : others());
-  if (peer !== undefined && asked.length < peersMax) {
-    // For 0.6.0, which relays a table without its marks of moves.
-    const isOld = (bolt: BoltId): boolean => runsEarlierRelease(ctx.world.roster, bolt);
-    const wanted = isOld(peer) ? requests.filter(({ author }) => isOld(author) || !links.has(author)) : requests;
-    if (wanted.length === 0) return askNextPeer(room, [...asked, peer], undefined, ctx);
-    return call(room, { peer, asked: [...asked, peer], requests: wanted, calls: 1 }, ctx);
-  }
+  if (peer !== undefined && asked.length < peersMax)
+    return call(room, { peer, asked: [...asked, peer], requests, calls: 1 }, ctx);
   for (const { author } of asked.length === 0 ? [] : requests) {
     const { version, rounds } = roundsOf(room, author);
     room.tableRounds.set(author, { version, rounds: rounds + 1 });

@@ -19,7 +19,7 @@ interface FuturePause {
 /** `beforeMs` is the bolt's time before it is turned back to `clockMs`. */
 export function futurePauses(state: PausesState, world: World, beforeMs: number, clockMs: number): FuturePause[] {
   const { ended } = standingOf(state, world);
-  // For 0.6.0, which stored no beginning: such a pause keeps the time that it has left.
+  // Stored by 0.6.0: a pause without its beginning. It keeps the time that it has left.
   const local = state.written.map(({ begins, madeMs = beforeMs }) => ({ pause: begins, madeMs, isLocal: true }));
   const own = world.roster.index
     .pauses()

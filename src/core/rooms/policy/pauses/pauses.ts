@@ -189,7 +189,6 @@ export class Pauses implements Room<PausesContinuations, PausesState> {
     ctx: PausesContext,
   ): void {
     const { state } = this.#room;
-    if (id === undefined) return ctx.respond(call, { type: "accepted" });
     if (state.questions.length === questionsMax) return ctx.refuse(call, refusals.busy);
     state.questions = [...state.questions, { call, id, isEnd, until: after(ctx.world.now, questionWait) }];
     this.#answerQuestions(ctx);

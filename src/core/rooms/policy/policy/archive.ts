@@ -5,8 +5,8 @@
  *
  *   too old for the database --> loaded --> in the file store --> in the index --> deleted from the database
  *
- * A crash on the way leaves the policy in the database, and it begins anew. Release 0.3.0 knows no use for these files
- * and deletes them, so the index counts only as far as its policies are in the file store.
+ * A crash on the way leaves the policy in the database, and it begins anew. The index counts only as far as its policies
+ * are in the file store. Stored by 0.3.0: an index whose files that release has deleted.
  */
 import { memoized } from "../../../kernel/collections.ts";
 import {

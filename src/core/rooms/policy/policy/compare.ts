@@ -56,7 +56,7 @@ export function compare(
     ({ tree }) => !room.unservable.has(tree) && (room.authors.versions.get(tree)?.missing ?? 0) === 0,
   );
   const before = served.findLast((one) => earlier.has(one) && !wasNeverServed(room, one.tree)) ?? null;
-  // A spanner keeps all its rows, but a standalone server of 0.3.0 drops old versions: its first one may have had a predecessor.
+  // Stored by 0.3.0: a standalone history without its old versions. Its first one may have had a predecessor.
   const isCut = version.row === null && earlier.size === 0 && version.version > 1;
   if (isCut) return refuse(call, refusals.versionGone(version.version - 1, keepOf(ctx.world.config)), ctx);
   load({ call, version, before, machine: request.machine, policies: [], unread: null, read: [] }, version, ctx);

@@ -12,7 +12,7 @@ import { acceptedOf, historyOf, keptPolicies, type PolicyVersion } from "./histo
 import { upToFounding } from "./past-versions.ts";
 import type { PolicyContext, PolicyRoom, Withdrawal } from "./state.ts";
 
-/** The number of the version that a rollback went back to. Older software wrote it only into the comment. */
+/** The number of the version that a rollback went back to. Stored by 0.1.0: only in the comment. */
 export function targetOf({ rollback, comment }: PolicyVersion): number | undefined {
   const [, said] = /^back to version (\d{1,15})$/u.exec(comment) ?? [];
   return rollback?.to ?? (said === undefined ? undefined : Number(said));

@@ -155,7 +155,7 @@ export function publishedElsewhere(
   { isRemote, sent }: PublishOptions,
   world: PolicyWorld,
 ): Elsewhere | null {
-  // Older software kept no base. Refusing on a guess would block the first publish after an upgrade.
+  // Stored by 0.2.0: no base. Refusing on a guess would block the first publish after an upgrade.
   if (room.base === null) return null;
   // The first remote folder is taken for a copy of the server's own.
   const base: StacksBase = isRemote === true ? (room.base.remote ?? { ...room.base, lacks: [] }) : room.base;

@@ -1,4 +1,4 @@
-/** The form of a rollout's progress on disk. 0.3.0 also stores `turnover`, which is not read. */
+/** The form of a rollout's progress on disk. Stored by 0.3.0: also `turnover`, which is not read. */
 import type { RolesOutcome, Substitution } from "../../../protocol/rollout-roles.ts";
 import type { MissingMachines, WaveCounts } from "../../../protocol/rollouts.ts";
 import type { SavedProgress } from "./state.ts";

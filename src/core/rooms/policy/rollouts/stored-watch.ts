@@ -51,7 +51,7 @@ export interface StoredWatch {
   readonly shown: string;
   readonly before: Condition;
   readonly isHealthy: boolean;
-  /** 0.2.0 stores none. */
+  /** Stored by 0.2.0: none. */
   readonly past?: StoredPast;
   /** A held machine makes no run that would show its failure again. */
   readonly trouble?: Failed;
@@ -61,7 +61,6 @@ export interface StoredWatch {
   readonly resumesUsed?: number;
   readonly isNewcomer?: boolean;
   readonly isPassedOver?: boolean;
-  /** 0.3.0 ignores these, and so takes a lost machine for silent. */
   readonly isLost?: boolean;
   readonly firstBoot?: FirstBoot;
   readonly standsFor?: Hostname;

@@ -36,7 +36,7 @@ import { onFarewell, onLinkWhileLeaving, onRowShown, startFarewell } from "./far
 import { onRowMessage, pushOwn, relayRows } from "./hot-push.ts";
 import { onRemovalShown, reviewShownRemoval, savedRemoval } from "./own-removal.ts";
 import type { ShownRemoval } from "../../../roster/shown-removal.ts";
-import { onHint, onProfileMessage } from "./new-addresses.ts";
+import { onHint } from "./new-addresses.ts";
 import { onNotRepointed, onRepoint, onRepointed } from "./repoint.ts";
 import { isIsolated, multicastWorks, peerClocksMs, reportsOf, type PeerReport } from "./report.ts";
 import { onNotTaken, onOffered, onPresented, peerHandlers } from "./serving.ts";
@@ -136,8 +136,6 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
         return onRowMessage(message.row, ctx);
       case "hint":
         return onHint(room, message.hint);
-      case "profile":
-        return onProfileMessage(room, message.profile, ctx);
       case "hearing":
         if (from !== null) onHearingReport(room, from, message, ctx);
         return;

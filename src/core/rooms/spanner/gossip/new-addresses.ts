@@ -5,21 +5,18 @@
  * A hint is not stored or relayed. It only adds addresses to dial, and the server there must still prove the peer's key.
  * The profile then comes over the new stream.
  */
-import { runsEarlierRelease } from "../../../roster/releases.ts";
 import type { Beacon } from "../../../protocol/fleet.ts";
 import { hintedAddressesMax, type AddressHint } from "../../../protocol/peer.ts";
-import { profileParts, type SignedProfile } from "../../../roster/profile.ts";
 import { clampInterval, compareHighWater } from "./peer.ts";
 import type { GossipContext, GossipRoom } from "./state.ts";
 
 /** Multicasts this bolt's addresses if a peer may need them. Called after each beacon that this bolt sends. */
 export function announceAddresses({ state }: GossipRoom, beacon: Beacon, ctx: GossipContext): void {
-  const { links, config, roster, now } = ctx.world;
+  const { links, config, now } = ctx.world;
   if (links.size >= state.peers.size || !config.multicast || beacon.stopping) return;
   const interval = clampInterval(config.tier1Us);
-  const profile = roster.profile(beacon.author);
   // Wait half an interval: after an ordinary start the streams are open by then.
-  if (profile === undefined || now - state.sender.startedAt < interval / 2) return;
+  if (now - state.sender.startedAt < interval / 2) return;
   // A peer may lack them if we hear the peer by multicast, have no stream to it, and its roster differs from ours.
   const mayPeerLackThem = [...state.peers].some(([id, { multicastAt, newest }]) => {
     if (links.has(id) || multicastAt === null || newest === null) return false;
@@ -27,13 +24,6 @@ export function announceAddresses({ state }: GossipRoom, beacon: Beacon, ctx: Go
   });
   // A bolt without any stream also sends now and then: others may hear it though it hears none of them.
   if (!mayPeerLackThem && (links.size > 0 || beacon.number % aloneEvery !== 0)) return;
-  // For 0.6.0, which reads new addresses only in a whole profile, and would count each hint as a malformed datagram.
-  if ([...state.peers.keys()].some((id) => runsEarlierRelease(roster, id))) {
-    for (let part = 0; part < profileParts(profile); part++) ctx.multicast({ type: "profile", profile, part });
-    return;
-  }
-  // A bolt that has just joined cannot tell the release of its peers yet.
-  if (state.peers.size > 0 && [...state.peers.keys()].every((id) => roster.profile(id) === undefined)) return;
   const { genesis, author, incarnation, number } = beacon;
   const addresses = config.addresses.grpc.slice(0, hintedAddressesMax);
   ctx.multicast({ type: "hint", hint: { genesis, author, incarnation, number, addresses } });
@@ -49,10 +39,4 @@ export function onHint({ state }: GossipRoom, hint: AddressHint): void {
   // The addresses of a process never change, so its first hint is enough.
   if (hint.incarnation <= (state.hints.get(hint.author)?.incarnation ?? 0)) return;
   state.hints = new Map([...state.hints, [hint.author, hint]]);
-}
-
-/** For 0.6.0, which multicasts its profile. That is stored like any other, if it is newer than the one held. */
-export function onProfileMessage({ state }: GossipRoom, profile: SignedProfile, ctx: GossipContext): void {
-  const { origin } = profile.message;
-  if (state.peers.has(origin) && !ctx.world.links.has(origin)) ctx.addRows([], [profile], null, null);
 }

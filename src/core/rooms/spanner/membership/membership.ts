@@ -5,7 +5,7 @@
  * This file routes each request and outcome to its feature. After every input the log writer starts the next row
  * (log-writer.ts) and the standing is read from the roster again (standing.ts). Rules: docs/contributing/rules/ADMISSIONS.md.
  */
-import { boltTooOld, joinLevelMin } from "../../../kernel/oldest-peer.ts";
+import { boltTooOld, isProtocolTooOld } from "../../../kernel/oldest-peer.ts";
 import { clonePlain } from "../../../kernel/collections.ts";
 import type { Deadline, Micros } from "../../../kernel/time.ts";
 import type { JoinProof } from "../../../protocol/peer.ts";
@@ -170,13 +170,13 @@ export class Membership implements Room<MembershipContinuations, MembershipState
       readonly type: "join" | "redeem";
       readonly proof: JoinProof;
       readonly page: number;
-      readonly level?: number;
+      readonly version?: number;
     },
     timeout: Micros,
     ctx: MembershipContext,
   ): void {
     const source = from.type === "anonymous" ? from.source : null;
-    const tooOld = (request.level ?? 0) < joinLevelMin ? boltTooOld : null;
+    const tooOld = isProtocolTooOld(request.version ?? 0) ? boltTooOld : null;
     const refusal = source === null ? null : (takeAttempt(this.#room.state.attempts, source, ctx.world.now) ?? tooOld);
     if (refusal !== null) {
       ctx.note({ what: "join-refused", detail: refusal.code });

@@ -228,7 +228,7 @@ function askElder(
 
 function callElder(continuation: ElderContinuation, ctx: MembershipContext): void {
   const { call, elder, target, cut } = continuation;
-  const request = { type: "remove", target, cut, readsUnasked: true } as const;
+  const request = { type: "remove", target, cut } as const;
   ctx.call({ bolt: elder }, request, elderTimeout, { ...continuation, forCall: call });
 }
 

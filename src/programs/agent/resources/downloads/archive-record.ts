@@ -1,7 +1,7 @@
 /**
  * The record of an unpacked archive: a hidden file in its folder that says which archive it was and what it brought. It
- * arrives with the folder in one rename, so the two always agree. Records of release 0.2.0 lack all that is optional
- * here, and that release ignores it.
+ * arrives with the folder in one rename, so the two always agree. Stored by 0.2.0: records without all that is
+ * optional here.
  */
 import {
   closeSync,

@@ -9,7 +9,6 @@ const revoked = { ...active, revokedMs: 7 };
 const rotated = { ...active, hash: "b", createdMs: 7 };
 const successor: StoredToken = { ...rotated, role: "viewer" };
 const former = { ...active, hash: "c", createdMs: 1 };
-// The time of revocation makes 0.6.0 refuse it too.
 const suspended = { ...active, revokedMs: 9, isSuspended: true };
 
 test.each<[string, StoredToken, StoredToken[], boolean, StoredToken]>([

@@ -40,7 +40,7 @@ import { wholeUpTo } from "../../copy-keeper.ts";
 
 const timeout = ofMs(5_000);
 
-/** A note as stored: by position, so that renaming a field changes nothing. Earlier releases lack the last items. */
+/** A note as stored: by position, so that renaming a field changes nothing. Stored by 0.6.0: fewer items. */
 type SavedNote = readonly [
   string,
   BoltId,
@@ -286,7 +286,7 @@ function keep(room: EnvoysRoom, notes: readonly TokenNote[], ctx: EnvoysContext)
     // A note that was taken at a use has a later time than the maker's, and no bolts.
     const madeMs = Math.min(note.madeMs, known?.madeMs ?? Infinity);
     const bolts = known?.bolts ?? note.bolts;
-    // For 0.6.0, which passes a note on without this.
+    // Stored by 0.6.0: a note without this, which its keeper still passes on.
     const isTotal = known?.isTotal ?? note.isTotal;
     byId.set(note.id, {
       ...(known ?? note),

@@ -25,7 +25,7 @@ type SavedEnrollmentToken = {
   readonly madeMs: number;
   readonly expiresMs: number;
   readonly isRevoked: boolean;
-  /** A list that 0.4.0 or earlier has stored lacks this. */
+  /** Stored by 0.4.0: a list without this. */
   readonly bolts?: readonly string[] | undefined;
   readonly isTotal?: true | undefined;
 };

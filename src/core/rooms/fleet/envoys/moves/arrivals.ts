@@ -34,7 +34,7 @@ const longSilent: LastHeard = { seenMs: 0, isOffline: true };
 /** Takes the machines that a source has let go. The answer to its `call` waits until they are on disk. */
 export function takeHanded(
   room: EnvoysRoom,
-  call: CallId | null,
+  call: CallId,
   from: BoltId,
   envoys: readonly HandedOverEnvoy[],
   ctx: EnvoysContext,
@@ -93,7 +93,6 @@ export function onListed(room: EnvoysRoom, listing: Listing, ctx: EnvoysContext)
 
 /** Says which envoys this bolt answers for, and which of them have checked in or were removed, with their runs here. */
 export function answerSource(room: EnvoysRoom, { call, from, envoys }: Listing, ctx: EnvoysContext): void {
-  if (call === null) return;
   const arrived: EnvoyId[] = [];
   const listed: EnvoyId[] = [];
   for (const { envoy, to } of envoys) {

@@ -14,7 +14,6 @@ import { append } from "../../../../kernel/collections.ts";
 import type { BoltId, EnvoyId } from "../../../../kernel/id.ts";
 import { after, micros, ofMs, type Micros } from "../../../../kernel/time.ts";
 import type { HandedOverEnvoy } from "../../../../protocol/moving.ts";
-import { runsEarlierRelease } from "../../../../roster/releases.ts";
 import type { CallOutcome } from "../../../context.ts";
 import { hasPush, remember } from "../push/push.ts";
 import { countAbsent } from "../records/absent.ts";
@@ -24,7 +23,6 @@ import { countEnvoys } from "../runs/hours.ts";
 import { envoysLimits, type EnvoysContext, type EnvoysContinuation, type EnvoysRoom } from "../state.ts";
 import { isOfRecord } from "./handed.ts";
 import { departureBy } from "./last-state.ts";
-import { sendNotices } from "./old-notices.ts";
 
 type Question = Extract<EnvoysContinuation, { type: "arrivals" }>;
 
@@ -143,8 +141,7 @@ export function continueAnnouncing(room: EnvoysRoom, ctx: EnvoysContext): void {
   ctx.emit({ type: "seats" });
   ctx.emit({ type: "moved" });
   for (const { id } of roster.view().members)
-    if (links.has(id) && !runsEarlierRelease(roster, id))
-      ctx.call({ bolt: id }, { type: "fleets-changed", bolts }, unheardAfter, null);
+    if (links.has(id)) ctx.call({ bolt: id }, { type: "fleets-changed", bolts }, unheardAfter, null);
 }
 
 /** Has the targets asked after a short pause, and then at ever longer ones. */
@@ -219,7 +216,6 @@ function ask(
     const last = handed && { health, heard: room.absent.heard.get(envoy), agent, facts, sinceMs, isPushed };
     envoys.push({ envoy, to, ...(last && { last }) });
   }
-  if (runsEarlierRelease(ctx.world.roster, bolt)) sendNotices(room, bolt, envoys, ctx);
   const timeout = order === undefined ? ctx.world.config.tier1Us : orderTimeout;
   const asked = { ...question, type: "arrivals", forCall: order?.caller.call ?? null, envoys } as const;
   ctx.call({ bolt }, { type: "arrived", envoys }, timeout, asked);

@@ -86,7 +86,7 @@ export function handedWrite(envoy: EnvoyId, handed: Stored | null): Write {
   return { type: "setting", name: envoySettings(envoy).handed, value };
 }
 
-/** The setting is only shown, so one of a wrong form counts as missing. A hand-over of 0.6.0 has none. */
+/** The setting is only shown, so one of a wrong form counts as missing. Stored by 0.6.0: a hand-over without it. */
 export function savedHanded(saved: Pick<SavedState, "envoys" | "settings" | "health">): HandedState {
   const machines = new Map<EnvoyId, Handed>();
   const start = ofMs(0);

@@ -46,7 +46,7 @@ function isOfEarlierSpanner({ ledger }: EnvoysRoom, record: EnvoyRecord, { roste
   return ledger.log.removalsOf(record.envoy).some((one) => one.isFormer && writer.reaches(one, placementOf(record)));
 }
 
-/** Has the log take in the revocations of members, which a PROFILE that 0.1.0 has signed may be alone in naming. */
+/** Has the log take in the revocations of members. Stored by 0.1.0: some that only a PROFILE names. */
 export function followProfiles(room: EnvoysRoom, profiles: readonly SignedProfile[], world: World): void {
   for (const { message } of profiles) {
     if (world.roster.view().byId.get(message.origin)?.standing.status !== "member") continue;

@@ -39,7 +39,7 @@ function beside(others: Readonly<Record<string, Other | null>>): { bolt: Harness
   const asked: PeerRequest["type"][] = [];
   for (const [name, other] of Object.entries(others)) {
     harness.responders.set(keyOf(name), ({ request, end }) => {
-      if (["peer-view", "old-agents", "agents-below"].includes(request.type)) asked.push(request.type);
+      if (["peer-view", "agents-below"].includes(request.type)) asked.push(request.type);
       const reply = other === null ? null : replyOf(request, other);
       end(reply === null ? { ok: false, why: "unreachable", perhapsDone: false } : { ok: true, reply });
     });
@@ -52,7 +52,7 @@ function replyOf(request: PeerRequest, { level, agents }: Other): PeerReply | nu
     const view = { phase: "member", digest: null, rows: 1, isolated: false, policy: null, bolts: [] } as const;
     return { type: "peer-view", view: { ...view, level } };
   }
-  if (request.type !== "old-agents" && request.type !== "agents-below") return null;
+  if (request.type !== "agents-below") return null;
   const page = agents.slice(request.from, request.from + oldAgentsLimits.page);
   const more = request.from + page.length < agents.length;
   return { type: "old-agents", agents: page.map((hostname) => ({ hostname: hostname as Hostname, level: 1 })), more };
@@ -83,7 +83,7 @@ test.each([
   expect(asked.filter((type) => type !== "peer-view")).toEqual(["agents-below"]);
 });
 
-test.each<PeerRequest>([{ type: "peer-view" }, { type: "old-agents", from: 0 }])(
+test.each<PeerRequest>([{ type: "peer-view" }, { type: "agents-below", level: 5, from: 0 }])(
   "a bolt that takes every question for $type is asked no further, and is named as unknown",
   (understood) => {
     const harness = new Harness("b", "c");
@@ -107,7 +107,7 @@ test("however many agents of 0.2.0 read the policy, they raise no alarm and hide
     behind: { machines: ["web1.example.com"], more: false },
   });
   const caller = { type: "bolt", bolt: keyOf("c") } as const;
-  expect(bolt.askAsPeer(caller, { type: "old-agents", from: 0 })).toMatchObject({
+  expect(bolt.askAsPeer(caller, { type: "agents-below", level: 5, from: 0 })).toMatchObject({
     agents: [{ level: 1 }],
     more: false,
   });

@@ -28,13 +28,6 @@ test("GS-25 GS-122 T26 a bolt without streams multicasts beacons and hints, and 
   expect(multicastBy(first)).toEqual(["beacon", "hint"]);
 });
 
-test("GS-25 beside a bolt of 0.6.0 it multicasts its profile, and no hint, which that bolt cannot read", () => {
-  const { harness, first, last } = settled(2, { softwareVersion: "0.6.0+20270105100338.gd5350c2a" });
-  harness.setLink(first, last, false);
-  harness.run(10_000);
-  expect(multicastBy(first)).toEqual(["beacon", "profile"]);
-});
-
 test("GS-122 a hint goes before the known addresses, and a replayed one does not displace it", () => {
   const { first, last } = settled(2);
   const known = dialled(first, last);

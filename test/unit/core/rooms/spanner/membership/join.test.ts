@@ -41,7 +41,7 @@ test("TR-111 the pages after the first are asked for several at once, and may co
   const one = harness.bolt("one");
   const whole = east.askAsPeer(
     { type: "anonymous", source: "one" },
-    { type: "join", proof: proofOf(ticket, one), page: 0, level: 6 },
+    { type: "join", proof: proofOf(ticket, one), page: 0, version: 2 },
   );
   if (whole.type !== "admitted") throw new Error(codeOf(whole));
   const asked: HarnessCall[] = [];

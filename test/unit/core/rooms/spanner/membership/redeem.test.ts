@@ -27,13 +27,13 @@ function show(
   page = 0,
 ): PeerReply {
   const proof = proofOf(ticket, joiner, over);
-  return to.askAsPeer({ type: "anonymous", source: "203.0.113.9" }, { type: "join", proof, page, level: 6 });
+  return to.askAsPeer({ type: "anonymous", source: "203.0.113.9" }, { type: "join", proof, page, version: 2 });
 }
 
-test.each([{}, { level: 5 }])("RL-4 a joiner that tells %j is too old, and spends no invite", (told) => {
+test.each([0, 1])("RL-4 a joiner of the protocol version %i is too old, and spends no invite", (version) => {
   const { harness, east, ticket } = founderWithInvite();
   const one = harness.bolt("one");
-  const request = { type: "join", proof: proofOf(ticket, one), page: 0, ...told } as const;
+  const request = { type: "join", proof: proofOf(ticket, one), page: 0, version } as const;
   expect(codeOf(east.askAsPeer({ type: "anonymous", source: "one" }, request))).toBe("BOLT_TOO_OLD");
   expect(show(east, ticket, harness.bolt("two")).type).toBe("admitted");
 });
@@ -332,7 +332,7 @@ test("AD-12 T5 the memory of sources is bounded", () => {
   for (let at = 0; at < 5_000; at++) {
     east.serve(
       { type: "anonymous", source: `host ${at}` },
-      { type: "join", proof, page: 0, level: 6 },
+      { type: "join", proof, page: 0, version: 2 },
       () => undefined,
     );
   }
