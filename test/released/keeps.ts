@@ -36,6 +36,8 @@ export function lost(then: Json, now: Json, place = ""): string[] {
   // Of the program that answers, where it is text; of a policy it is a number.
   const isBuild = key === "version" && typeof then === "string";
   if (isFree || isBuild) return now === undefined ? [`${place} is missing`] : [];
+  // Stored by 0.4.0: a machine without a main address, for which another of its addresses stands in.
+  if (place.endsWith(".own.address") && then === "unknown") return [];
   // What a build reads only rises.
   if (place.endsWith(".sight.level") && Number(now) >= Number(then)) return [];
   if (isRecord(then) && isRecord(now)) {

@@ -148,3 +148,18 @@ test("PO-103 an agent of 0.1.0 keeps a version that died with its bolt, and foll
   await publish(east, "fix");
   await expect.poll(() => said(machine)).toBe("fix");
 });
+
+test("SK-110 an agent of 0.6.0 ignores the mark of a strict crate, which today's agent follows", async () => {
+  const fleet = await TrialFleet.founded({ names: ["east"], checkin: "1s" });
+  onTestFinished(() => fleet.end());
+  const east = fleet.server("east");
+  stacksSaying(east, "strict", '{command: probed, run: "true", unless: no-probe disk}');
+  await operatorAt(east).type("config publish");
+  await startAgent(east, "new", programs.vigo);
+  await startAgent(east, "old", programsOf("d5350c2").vigo, "enrol");
+  const failed = async (name: string): Promise<boolean> =>
+    (await cli(east, ["runs", "show", `${name}.east.example.com`, "1"])).out.includes("GUARD_FAILED");
+  const envoys = [{ policyVersion: 1 }, { policyVersion: 1, status: "converged" }];
+  await expect.poll(() => east.ask("envoys", {})).toMatchObject({ envoys });
+  expect([await failed("new"), await failed("old")]).toEqual([true, false]);
+});

@@ -18,7 +18,7 @@ import { checkoutOf } from "./releases.ts";
 const core = join(checkoutOf(lastReleaseCommit), ".build/src/core");
 const load = (path: string): object => createRequire(import.meta.url)(join(core, path)) as object;
 const today = { Roster, rivalsOf };
-const released = { ...load("roster/roster.js"), ...load("rooms/policy/rivals.js") } as typeof today;
+const released = { ...load("roster/roster.js"), ...load("rooms/policy/policy/rivals.js") } as typeof today;
 
 const name = fc.constantFrom("a", "b", "c");
 const picks = (maxLength: number) => fc.array(fc.nat(100), { maxLength });
