@@ -139,7 +139,7 @@ export function whyEditionNeeded(live: Policy | null, next: Policy): Refusal | n
   const moved = unnamed.length === 0 ? new Set<string>() : movedFromFirst(live, next);
   const unclear = unnamed.filter(({ crate, shown }) => {
     const was = old.get(crate.name)?.shown;
-    // For the last release, whose vigocli compiles such a crate in edition 1.
+    // For 0.7.0, whose vigocli compiles such a crate in edition 1.
     if (shown === 1) return was === 2;
     return was === 1 || (moved.size > 0 && crate.resources.some((one) => moved.has(resourceId(one))));
   });

@@ -12,6 +12,7 @@ import { filesOf } from "../../../core/policy/file-source.ts";
 import type { Policy } from "../../../core/policy/policy.ts";
 import type { FileSource } from "../../../core/policy/resource.ts";
 import { sourceChanged } from "../../../core/rooms/policy/policy/refusals.ts";
+import { lastRelease } from "../../../core/kernel/oldest-peer.ts";
 import { toHex } from "../../../core/kernel/hex.ts";
 import { fetchVersion, readOwnStacks, requireEditions } from "../authors/live.ts";
 import { askStatus } from "../members/status.ts";
@@ -33,8 +34,8 @@ export async function publishFromHere(
 ): Promise<Published | null> {
   const { message, leaveBehind, force, tree, on } = options;
   const { policy, warned } = readOwnStacks(path);
-  // For the last release, whose server does not ask for the edition of a crate.
-  if ((await askStatus(session)).version?.startsWith("0.7.") === true)
+  // For 0.7.0, whose server does not ask for the edition of a crate.
+  if ((await askStatus(session)).version?.startsWith(lastRelease) === true)
     requireEditions((await fetchVersion(session)).policy, policy);
   const folder = `${session.host.hostname}:${path}`.slice(0, 300);
   const input = {
