@@ -24,7 +24,7 @@ const targets = {
   vigocli: ["cli", "database"],
   vigolicense: ["server"],
   vigosim: ["simulator", "viewer", "plots"],
-  testbed: ["testbed", "switch"],
+  compare: ["simulator", "testbed", "switch"],
   playground: ["simulator", "playground"],
   library: ["library", "declarations", "viewer"],
   manual: ["manual"],

@@ -13,6 +13,7 @@ import { textsOf } from "../kernel/text.ts";
 import { encodePolicy } from "./codec.ts";
 import { addsOnlyEditions, namedEdition, withFirstEdition } from "./edition-lines.ts";
 import { editionOfResource, type Edition } from "./edition.ts";
+import { resourcesFor } from "./expansion.ts";
 import { namesUsedBy, unescapeBraces } from "./fill.ts";
 import { contentFor } from "./live.ts";
 import type { Crate, Policy, PolicyLine, SourceFile } from "./policy.ts";
@@ -75,22 +76,34 @@ const sharedTags = memoized(({ sources }: Policy): ReadonlySet<string> => {
 });
 
 /** The variables, other than secrets, that have a tag in some line or crate. */
-const taggedValues = memoized((policy: Policy) => {
-  const tagged = [...policy.lines, ...policy.crates]
-    .flatMap(({ variables }) => variables)
-    .filter(([, value]) => /\{[{%]/u.test(value));
-  const secrecy = tagged.length === 0 ? null : secrecyOf([policy]);
-  return tagged.filter(([name]) => secrecy?.isSecret(name) === false);
+const taggedNames = memoized((policy: Policy): readonly string[] => {
+  const all = [...policy.lines, ...policy.crates].flatMap(({ variables }) => variables);
+  const tagged = new Set(all.flatMap(([name, value]) => (/\{[{%]/u.test(value) ? name : [])));
+  const secrecy = tagged.size === 0 ? null : secrecyOf([policy]);
+  return [...tagged].filter((name) => secrecy?.isSecret(name) === false);
 });
 
+/** The values that are filled in for those variables. Edition 2 names a variable only for lines that give it no logic. */
+function filledValues(policy: Policy, crate: Crate): Set<string> {
+  const usedIn = memoized((resources: Crate["resources"]) => namesUsedBy(resources));
+  const names = taggedNames(policy).filter((name) => usedIn(crate.resources).has(name));
+  const lines = names.length === 0 ? [] : policy.lines.filter(({ crates }) => crates.includes(crate.name));
+  const filled = (resources: Crate["resources"], own: Crate["variables"]): string[] => {
+    const values = new Map([...crate.variables, ...own]);
+    return names.flatMap((name) => (usedIn(resources).has(name) ? plainValue(values.get(name) ?? "") : []));
+  };
+  if (lines.length === 0) return new Set(filled(crate.resources, []));
+  return new Set(lines.flatMap((line) => filled(resourcesFor(crate, line), line.variables)));
+}
+
 /** Whether machines get a tag as it was written in `text`, the file of the crate, or in a value that the crate uses. */
-function leavesTags(policy: Policy, { resources }: Crate, text: string): boolean {
+function leavesTags(policy: Policy, crate: Crate, text: string): boolean {
   const own = new Set(writtenTags(text));
   const shared = sharedTags(policy);
   if (own.size + shared.size === 0) return false;
-  const used = namesUsedBy(resources);
-  const values = taggedValues(policy).flatMap(([name, value]) => (used.has(name) ? [plainValue(value)] : []));
-  const sent = textsOf([resources, values]).flatMap((one) => tagsIn(unescapeBraces(one)));
+  const sent = textsOf([crate.resources, [...filledValues(policy, crate)]]).flatMap((one) =>
+    tagsIn(unescapeBraces(one)),
+  );
   // Between `raw` and `endraw`, edition 2 may keep the very tags that it works out elsewhere.
   return own.has("{%raw%}") ? sent.includes("{%raw%}") : sent.some((one) => own.has(one) || shared.has(one));
 }

@@ -49,6 +49,6 @@ export function addsOnlyEditions({ sources }: Policy, stored: Policy): boolean {
   const pairs = sources.map((own, at) => ({ own, old: stored.sources[at] }));
   const edited = pairs.filter(({ own, old }) => own.path !== old?.path || own.text !== old.text);
   const hasGainedLine = ({ own, old }: (typeof pairs)[number]): boolean =>
-    own.path === old?.path && own.text.replace(/^ *edition: 1\r?\n|(?<=\{)edition: 1, /mu, "") === old.text;
+    own.path === old?.path && own.text.replace(/^ *edition: 1(?: +#.*)?\r?\n|(?<=\{)edition: 1, /mu, "") === old.text;
   return sources.length === stored.sources.length && edited.length > 0 && edited.every(hasGainedLine);
 }

@@ -2,7 +2,8 @@
 /** The simulator. */
 import { run } from "./run.mjs";
 
-// These commands start other programs.
-const needsAll = ["real", "bench", "import", "compare"].includes(process.argv[2]);
+const command = process.argv[2];
+// These commands start the other programs.
+const needsAll = ["real", "bench", "import"].includes(command);
 
-await run("sim/main.js", needsAll ? undefined : [process.argv[2] === "playground" ? "playground" : "vigosim"]);
+await run("sim/main.js", needsAll ? undefined : [["playground", "compare"].includes(command) ? command : "vigosim"]);

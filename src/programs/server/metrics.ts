@@ -18,7 +18,7 @@ import { addRolloutGauges } from "./rollout-metrics.ts";
 import { addUpkeepGauges } from "./upkeep-metrics.ts";
 import { listedTotal } from "../../adapters/status/unserved-json.ts";
 
-// Labels are spelled out here or in the status types, so that a rename in the program cannot change them.
+// These words are labels, which dashboards select, so they are never renamed.
 type AgentRefusals = ReadonlyMap<"no-key" | "bad-key" | "malformed" | "busy" | "attempts" | "replaced", number>;
 export type DropLabel = DropReason | "spoiled" | "over-budget" | "overrun";
 

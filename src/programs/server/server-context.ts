@@ -76,7 +76,7 @@ export interface OpenServerOptions {
   readonly onCommitted: (tookMs: number, failure: StoreFailure | null) => void;
 }
 
-/** Earlier releases wrote no member marker, and without one a lost database looks like a first start. */
+/** Stored by 0.2.0: no member marker. Without one, a lost database looks like a first start. */
 const noDatabase =
   "this key has no database: if the server was in a spanner or had envoys, stop it, then vigocli backup restore";
 

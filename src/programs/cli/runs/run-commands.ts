@@ -154,7 +154,7 @@ function askRunsOf(session: Session, name: string, input: VerbInput<"runs">): Pr
 
 const runColumns: readonly Column<RunJson>[] = [
   ageColumn("STARTED", ({ startedMs }) => startedMs),
-  // A machine that an earlier release has forgotten has no name, and only its whole key finds its runs.
+  // Stored by 0.3.0: runs of a forgotten machine without its name. Only its whole key finds them.
   { name: "HOSTNAME", of: ({ hostname, envoy }) => hostname ?? envoy },
   { name: "RUN", of: ({ number }) => String(number), sortKey: ({ number }) => number },
   { name: "STATUS", of: ({ status }) => status, tone: ({ status }) => statusTone(status) },

@@ -82,6 +82,25 @@ test.each<[string, object, string?]>([
   expect(pulled(live)).toMatchObject({ [path]: text });
 });
 
+test.each([
+  ["the crate", "{{ port | plus: 1 }}", "plain"],
+  ["one entry", "plain", "{{ port | plus: 1 }}"],
+])("PO-140 logic in a value of %s that another entry does not get tells the edition", (_, usual, own) => {
+  const text = crate(file("{{ v }}"), `  v: "${usual}"\n`);
+  const lines = {
+    "envoys.vgo": `- {match: "a*", crates: [app], variables: {v: "${own}"}}\n- {match: "*", crates: [app]}`,
+  };
+  const today = policyOf(text, lines);
+  expect(pulled(today)).toMatchObject({ [path]: text });
+  expect(whyEditionNeeded(today, policyOf(crate(when("tls"), "  v: a\n"), lines))).toBeNull();
+  expect(whyEditionNeeded(policyOf(`edition: 1\n${text}`, lines), today)?.next).toContain("`edition: 1`");
+});
+
+test("PO-141 a line `edition: 1` with a comment makes no new version either", () => {
+  const text = crate(when("tls"));
+  expect(onlyNamesEditions(policyOf(`edition: 1 # for now\n${text}`), storedUnnamed({ [path]: text }))).toBe(true);
+});
+
 test("PO-140 a template of Go in a value needs no edition, and no newer agent", async () => {
   const texts = { [path]: crate(file("{{ v }}"), '  v: "{{.Name}} {{ $labels.a }}"\n') };
   const live = served(texts);

@@ -222,7 +222,7 @@ export interface EnvoysContinuations {
         /** Whether they are taken back from the fleet that peers remember. */
         readonly isRemembered?: boolean;
       }
-    /** `taken` are those of the `envoys` whose last state is being stored. A notice has no `call` to answer. */
+    /** `taken` are those of the `envoys` whose last state is being stored. */
     | {
         readonly type: "listed";
         readonly call: CallId;

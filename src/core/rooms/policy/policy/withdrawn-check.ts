@@ -124,7 +124,7 @@ function momentOf(room: PolicyRoom, request: PublishRequest, world: PolicyWorld)
 
 /**
  * The earlier version with the same bytes as `one`, if this bolt published `one` and it is not known as a rollback.
- * Older software did not mark a rollback that was given a comment, so only the journal can tell it from a publish.
+ * Stored by 0.1.0: rollbacks with a comment and no mark, which only the journal can tell from a publish.
  */
 function earlierTwin(one: PolicyVersion, versions: readonly PolicyVersion[], world: World): PolicyVersion | undefined {
   if (targetOf(one) !== undefined || !isOwn(one, world)) return undefined;
