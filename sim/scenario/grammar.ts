@@ -123,7 +123,7 @@ export const scenarioSchema = z.strictObject({
     .max(20)
     .default([])
     .describe("The rules of docs/contributing/rules.md without which it fails."),
-  catches: name("For contributors: the planted bug of test/support/mended-bugs.yaml with which it fails.").optional(),
+  catches: name("For contributors: the planted bug with which it fails.").optional(),
   seed: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER).default(1).describe("Unless --seed is given."),
   stacks_in: file.describe("Where the folders of stacks that it publishes lie; beside its file unless given."),
   heap: size().optional().describe("Memory its run takes, when that is more than Node gives a process."),

@@ -1,4 +1,4 @@
-/** Every scenario that ships, but the largest and the smoke tests. */
+/** Every scenario that ships, but the largest. */
 import { expect, test } from "vitest";
 import { runsOf, vigosim } from "../support/run-vigosim.ts";
 import { expectPassed, usualScenarios } from "../support/shipped-scenarios.ts";

@@ -32,7 +32,10 @@ test("RL-7 the scenarios of the last release still pass", longTest, async () => 
   expect(out.match(/^pass /gmu)).toHaveLength(files.size);
 });
 
-/** The content of a scenario is what loads of it, in any spelling, and the policies in stacks/ if it may use one. */
+/**
+ * The content of a scenario is what loads of it, in any spelling, and the policies in stacks/ if it may use one. A
+ * regression that claims nothing of its own is left out.
+ */
 function scenariosIn(folder: string): (readonly [content: string, path: string])[] {
   const names = readdirSync(folder, { recursive: true, encoding: "utf8" })
     .filter((name) => statSync(join(folder, name)).isFile())
@@ -41,6 +44,7 @@ function scenariosIn(folder: string): (readonly [content: string, path: string])
   const policies = names.filter((name) => !name.endsWith(".yaml")).map((name) => name + read(name));
   return names
     .filter((name) => name.endsWith(".yaml") && !leftOut.some((start) => name.startsWith(start)))
+    .filter((name) => !name.startsWith("found/") || /^(?:expect|catches):/mu.test(read(name)))
     .map((name) => {
       const path = join(folder, name);
       const opened = openScenarios([path]);

@@ -1,9 +1,7 @@
 /** The scenarios that ship, split into those that every change plays and those that are played at night. */
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { parse } from "yaml";
-import type { Scenario } from "../../sim/scenario/grammar.ts";
 import { root, type runsOf } from "./run-vigosim.ts";
 
 /** Each takes as long as a dozen others. */
@@ -12,28 +10,15 @@ export const largestScenarios = [
   "gossip/back-after-sixty-days",
   "fleet/cold-restart",
   "fleet/drain-with-target-crash",
-  "found/standby/every-new-copy-overruns-a-tiny-log",
   "found/rollouts/a-bolt-dies-after-a-large-drain-during-a-rollout",
 ].map((name) => `scenarios/${name}.yaml`);
 /** It needs more memory than a process may use unless it is told so. */
 const tooLarge = "scenarios/fleet/half-a-million-envoys.yaml";
 
-const otherScenarios = readdirSync(join(root, "scenarios"), { recursive: true, encoding: "utf8" })
+export const usualScenarios = readdirSync(join(root, "scenarios"), { recursive: true, encoding: "utf8" })
   .map((name) => join("scenarios", name))
   .filter((path) => path.endsWith(".yaml") && ![...largestScenarios, tooLarge].includes(path))
   .sort();
-
-/**
- * Regressions with neither `expect` nor `catches`. Nothing shows that one still reaches the bug for which it was kept, so
- * it proves only that the oracles pass.
- */
-export const smokeScenarios = otherScenarios.filter((path) => {
-  if (!path.startsWith("scenarios/found/")) return false;
-  const { expect: expected = [], catches } = parse(readFileSync(join(root, path), "utf8")) as Partial<Scenario>;
-  return expected.length === 0 && catches === undefined;
-});
-
-export const usualScenarios = otherScenarios.filter((path) => !smokeScenarios.includes(path));
 
 /** All have passed, and the examples without a warning. Shrunk random scenarios keep faults that only shift the timing. */
 export function expectPassed(runs: ReturnType<typeof runsOf>): void {

@@ -1,6 +1,7 @@
 name: a disk fails in the midst of a revocation
 about: The revocation is on disk and waits for the standby when the next write fails. The answer must not say that nothing was changed.
 seed: 34050
+catches: entry-lacks-first-argument
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: true, peers: {standby: b2, sync: one, journal: 2KiB}}, b2: {standalone: true}}}
 settle: 2m50s
 allow_refusals: true

@@ -2,6 +2,7 @@ name: a new bolt tells of its disk before its peer knows it
 about: The peer drops that report, so the bolt repeats it once the peer has spoken.
 
 seed: 124000258
+catches: missed-removals-not-fetched
 bolts: {count: 4, tier1: 5s, tier2: 10s, checkin: 10s, tiny: [roster-page, fleet-page, copy-page, envoy-page, exchanges], each: {b1: {standalone: false, peers: {standby: b2, sync: none, journal: 2KiB}}, b2: {standalone: false}}}
 settle: 2m50s
 allow_refusals: true

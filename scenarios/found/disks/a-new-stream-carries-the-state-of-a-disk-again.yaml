@@ -2,6 +2,7 @@ name: a new stream carries the state of a disk again
 about: A bolt is looked at between the opening of a stream and its first message.
 seed: 107000856
 network: {between: 40ms..150ms}
+catches: witness-forgets-break-at-start
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 20s, multicast: false, each: {b1: {segment: far}, b2: {segment: far}}}
 settle: 3m30s
 allow_refusals: true

@@ -2,6 +2,7 @@ name: a request for a part of the program arrives damaged
 about: The bolt has the agent ask again, which is no refusal of its upgrade.
 
 seed: 127000116
+catches: descending-cursor-ties-ascend
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 20s, each: {}}
 settle: 3m30s
 allow_refusals: true

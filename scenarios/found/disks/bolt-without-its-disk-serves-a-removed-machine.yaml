@@ -2,6 +2,7 @@ name: a bolt that has lost its disk serves a removed machine
 about: >-
   A machine is taken out and its hostname is given to another key. Then its bolt loses its disk and joins again.
 seed: 1
+catches: sorted-list-ends-early
 bolts: {count: 3, tier1: 8s, tier2: 1m, checkin: 10s, each: {b1: {standalone: false, peers: {standby: b2, sync: one, journal: 64MiB}}, b2: {standalone: false}}}
 settle: 3m14s
 allow_refusals: true

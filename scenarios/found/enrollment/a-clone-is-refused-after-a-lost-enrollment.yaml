@@ -1,6 +1,7 @@
 name: a clone is refused after the answer to an enrollment was lost
 about: The key was enrolled in time. The machine hears so only after the token has expired.
 seed: 99000123
+catches: brief-tokens-warn
 bolts: {count: 2, tier1: 8s, tier2: 1m, checkin: 10s, each: {}}
 settle: 3m14s
 allow_refusals: true

@@ -1,6 +1,7 @@
 name: a machine enrolls during a publish
 about: The answer need not count a machine that enrolls while the bolts are asked what their machines lose.
 seed: 105000014
+catches: only-newest-withdrawal-checked
 bolts: {count: 20, tier1: 15s, tier2: 60s, checkin: 45s, tiny: [fleet-page, reconciliation-page, whole-fleet, exchanges]}
 settle: 6m30s
 allow_refusals: true

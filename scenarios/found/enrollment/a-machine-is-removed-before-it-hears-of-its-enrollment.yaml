@@ -2,6 +2,7 @@ name: a machine is removed before it hears of its enrollment
 about: Its request got no reply, and has spent the use of its token.
 
 seed: 124000260
+catches: offered-removal-not-stored
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: false, peers: {standby: b2, sync: one, journal: 64MiB}}, b2: {standalone: false}}}
 settle: 2m50s
 allow_refusals: true

@@ -2,6 +2,7 @@ name: a machine is removed while the standby is awaited and enrolls again
 about: The removal is logged as final, so a restored primary knows that the machine came back by a token.
 
 seed: 125001225
+catches: sb-1-serves-from-copy
 bolts: {count: 3, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: false, peers: {standby: b2, sync: one, journal: 2KiB}}, b2: {standalone: false}}}
 settle: 2m50s
 allow_refusals: true

@@ -2,6 +2,7 @@ name: a new machine changes its token before the reply
 about: >-
   The first request is carried out, so the first token is spent, and the second is not.
 seed: 143001427
+catches: removal-names-all-as-missing
 bolts: {count: 2, tier1: 3s, tier2: 1m, checkin: 10s, each: {b1: {standalone: false, peers: {standby: b2, sync: none, journal: 64MiB}}, b2: {standalone: false}}}
 settle: 2m34s
 allow_refusals: true

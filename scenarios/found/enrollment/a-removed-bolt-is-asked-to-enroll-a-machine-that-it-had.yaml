@@ -1,6 +1,7 @@
 name: a removed bolt is asked to enroll a machine that it had
 about: A peer that has not heard of the removal must not get the old placement.
 seed: 113000086
+catches: former-bolts-tokens-unlisted
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 settle: 2m50s
 allow_refusals: true

@@ -3,6 +3,7 @@ about: No other bolt hears of it, and the answer names them.
 
 seed: 122007246
 network: {latency: 1ms..20ms}
+catches: dry-revoke-marks-token
 bolts: {count: 4, tier1: 5s, tier2: 1m, checkin: 10s, each: {b1: {standalone: false, peers: {standby: b2, sync: one, journal: 2KiB}}, b2: {standalone: false}}}
 settle: 2m50s
 allow_refusals: true

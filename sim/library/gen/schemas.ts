@@ -6,7 +6,7 @@ export type Scenario = {
   /** Another scenario file, to whose settings, steps and expectations this one adds. */ readonly extends?: string;
   /** Its purpose. */ readonly about?: string;
   /** The rules of docs/contributing/rules.md without which it fails. */ readonly rules?: ReadonlyArray<string>;
-  /** For contributors: the planted bug of test/support/mended-bugs.yaml with which it fails. */ readonly catches?: string;
+  /** For contributors: the planted bug with which it fails. */ readonly catches?: string;
   /** Unless --seed is given. */ readonly seed?: number;
   /** Where the folders of stacks that it publishes lie; beside its file unless given. */ readonly stacks_in?: string;
   /** Memory its run takes, when that is more than Node gives a process. */ readonly heap?: string;

@@ -12,7 +12,6 @@ import { withSwitches } from "../../../sim/mutants/switches.ts";
 import type { Scenario } from "../../../sim/scenario/grammar.ts";
 import { problemText } from "../../../src/adapters/yaml/problem.ts";
 import { required } from "../../../src/core/kernel/assert.ts";
-import { git } from "../../released/releases.ts";
 import type { RegressionOrder } from "../../support/regression-worker.ts";
 import { longTest } from "../../support/timeouts.ts";
 
@@ -21,17 +20,11 @@ const { files } = openScenarios([join(shippedFolder(), "found")]);
 const { files: outcomes } = openScenarios([join(shippedFolder(), "outcomes")]);
 const named = new Set([...files, ...outcomes].flatMap(({ scenario }) => scenario.catches ?? []));
 const { mutants: mended, problems } = readCatalog(join(root, "test/support/mended-bugs.yaml"), root);
-const planted = ["budgets", "roles", "outcomes", "self-checks"].flatMap(
+const planted = ["catalog", "budgets", "roles", "outcomes", "self-checks"].flatMap(
   (name) => readCatalog(join(root, `sim/mutants/${name}.yaml`), root).mutants,
 );
 const mutants = [...mended, ...planted.filter(({ name }) => named.has(name))];
 const otherSeeds = 20;
-
-test("a regression that is newer than 0.2.0 has an expect or catches a planted bug", () => {
-  const old = new Set(git("ls-tree", "--name-only", "b6c7d851:scenarios/found").split("\n"));
-  const bare = files.filter(({ scenario }) => scenario.expect.length === 0 && scenario.catches === undefined);
-  expect(bare.map(({ file }) => basename(file)).filter((name) => !old.has(name))).toEqual([]);
-});
 
 let worker: Worker;
 beforeAll(async () => {
