@@ -22,6 +22,7 @@ const kept = new Map([["dir", dir]]);
 const servers = Object.keys(apis).map((name) => start(name));
 try {
   for (const name of ["east", "west"]) await until(() => isLinked(name));
+  await until(areAllOffline);
   const answers = [];
   for (const step of story) answers.push(await play(step));
   process.stdout.write(`${JSON.stringify(answers)}\n`);
@@ -47,6 +48,12 @@ async function isLinked(name) {
   const bolts = json?.status?.bolts ?? [];
   const isWhole = bolts.every(({ digest, counters }) => digest === bolts[0].digest && counters?.envoys > 0);
   return bolts.length === 2 && isWhole && bolts.every(({ id, linkUp }) => linkUp || id === json.status.self);
+}
+
+/** No agent runs, but a bolt that has just started waits some seconds for those that it had. */
+async function areAllOffline() {
+  const { json } = await ask("east", { method: "GET", path: "/api/v1/envoys" });
+  return json.envoys.every(({ offlineSinceMs }) => offlineSinceMs !== undefined);
 }
 
 async function until(isSo) {
