@@ -20,7 +20,7 @@ import type { Crate, Policy, PolicyLine, SourceFile } from "./policy.ts";
 import { resourceId } from "./resource.ts";
 import { secrecyOf } from "./secrecy.ts";
 import { cratesFolder } from "./validity.ts";
-import { plainValue } from "./variable-value.ts";
+import { plainValue, type VariableValue } from "./variable-value.ts";
 
 /** What a policy tells of the edition of one crate. */
 interface Compiled {
@@ -84,16 +84,19 @@ const taggedNames = memoized((policy: Policy): readonly string[] => {
 });
 
 /** The values that are filled in for those variables. Edition 2 names a variable only for lines that give it no logic. */
-function filledValues(policy: Policy, crate: Crate): Set<string> {
+function filledValues(policy: Policy, crate: Crate): VariableValue[] {
   const usedIn = memoized((resources: Crate["resources"]) => namesUsedBy(resources));
   const names = taggedNames(policy).filter((name) => usedIn(crate.resources).has(name));
   const lines = names.length === 0 ? [] : policy.lines.filter(({ crates }) => crates.includes(crate.name));
   const filled = (resources: Crate["resources"], own: Crate["variables"]): string[] => {
     const values = new Map([...crate.variables, ...own]);
-    return names.flatMap((name) => (usedIn(resources).has(name) ? plainValue(values.get(name) ?? "") : []));
+    return names.flatMap((name) => (usedIn(resources).has(name) ? (values.get(name) ?? []) : []));
   };
-  if (lines.length === 0) return new Set(filled(crate.resources, []));
-  return new Set(lines.flatMap((line) => filled(resourcesFor(crate, line), line.variables)));
+  const texts =
+    lines.length === 0
+      ? filled(crate.resources, [])
+      : lines.flatMap((line) => filled(resourcesFor(crate, line), line.variables));
+  return Array.from(new Set(texts), (text) => plainValue(text));
 }
 
 /** Whether machines get a tag as it was written in `text`, the file of the crate, or in a value that the crate uses. */
@@ -101,9 +104,7 @@ function leavesTags(policy: Policy, crate: Crate, text: string): boolean {
   const own = new Set(writtenTags(text));
   const shared = sharedTags(policy);
   if (own.size + shared.size === 0) return false;
-  const sent = textsOf([crate.resources, [...filledValues(policy, crate)]]).flatMap((one) =>
-    tagsIn(unescapeBraces(one)),
-  );
+  const sent = textsOf([crate.resources, filledValues(policy, crate)]).flatMap((one) => tagsIn(unescapeBraces(one)));
   // Between `raw` and `endraw`, edition 2 may keep the very tags that it works out elsewhere.
   return own.has("{%raw%}") ? sent.includes("{%raw%}") : sent.some((one) => own.has(one) || shared.has(one));
 }
