@@ -2,6 +2,7 @@ name: the others finish a rollout by a skip that one bolt ignores
 about: That bolt goes on waiting and says for whom, which the manual admits.
 
 seed: 127000397
+catches: bake-of-wave-ignored
 bolts: {count: 5, tier1: 5s, tier2: 1m, checkin: 8s, each: {b3: {accept: [b2]}}}
 settle: 2m42s
 allow_refusals: true

@@ -1,0 +1,98 @@
+name: an adopted machine arrives just after a reconciliation
+about: b1 returns and asks b2 a moment before the agent shows its receipt there. It must not count the machine for five more minutes.
+seed: 99203355
+bytes: true
+catches: trend-counts-a-run-again
+bolts: {count: 3, tier1: 5s, tier2: 300s, checkin: 20s, each: {b1: {drift: 500}, b2: {clock: -40000ms}, b3: {drift: -10000}}, costs: {connection: 670731us, checkin: 73170us, report: 73170us, enrollment: 24390us, adoption: 73170us, catalog: 73170us}}
+settle: 3m30s
+allow_refusals: true
+steps:
+  - {at: 100ms, do: found, on: b1}
+  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}
+  - {at: 20s, do: enroll, on: b1, envoys: 15, hostname: "crowd{n}.b1.example.com"}
+  - {at: 30s, do: enroll, on: b1, envoys: 3, hostname: "web{n}.b1.example.com"}
+  - {at: 31s, do: enroll, on: b2, envoys: 2, hostname: "web{n}.b2.example.com"}
+  - {at: 32s, do: enroll, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}
+  - {at: 50s, do: publish, on: b2, says: to be read}
+  - {at: 59s, do: make-token, on: b1, as: t1x60000, hostnames: t1x60000-*, uses: 1, ttl: 1m}
+  - {at: 59s1ms, do: make-token, on: b3, as: t4x60001, hostnames: t4x60001-*, uses: 3, ttl: 1d}
+  - {at: 59s2ms, do: make-token, on: b2, as: t7x60002, hostnames: t7x60002-*, uses: 2, ttl: 30d}
+  - {at: 1m, do: enroll-with, enrollment_token: t1x60000, hostname: "t1x60000-2-{n}.b3.example.com", envoys: 2, via: b2}
+  - {at: 1m, do: where, on: b3, hostname: crowd12.b1.example.com}
+  - {at: 1m, do: explain-route, on: b3, hostname: crowd12.b1.example.com}
+  - {at: 1m, do: list-pins, on: b3}
+  - {at: 1m1ms, do: backup, bolt: b3, as: at-60001}
+  - {at: 1m2ms, do: enroll-with, enrollment_token: t7x60002, hostname: "t7x60002-8-{n}.b2.example.com", envoys: 3, via: b1}
+  - {at: 1m36ms, fault: agent-restart, envoys: "*"}
+  - {at: 1m36ms, fault: restart, bolt: b1}
+  - {at: 1m324ms, do: enroll-with, enrollment_token: t1x60000, hostname: "t1x60000-3-{n}.b1.example.com", envoys: 2, via: b1}
+  - {at: 1m481ms, do: take-out, on: b3, envoy: web1.b3.example.com, replace: false, by_key: false}
+  - {at: 1m1s150ms, do: enroll-with, enrollment_token: t4x60001, hostname: "t4x60001-5-{n}.b1.example.com", envoys: 3, via: b1}
+  - {at: 1m2s345ms, do: enroll-with, enrollment_token: t7x60002, hostname: "t7x60002-9-{n}.b2.example.com", envoys: 1, via: b2}
+  - {at: 1m21s207ms, fault: pause, bolt: b2, until: 1m40s423ms}
+  - {at: 1m25s732ms, do: restore, bolt: b3, backup: at-60001, keep_config: false, data_lost: true}
+  - {at: 1m25s734ms, do: enroll-with, enrollment_token: t4x60001, hostname: "other-6-{n}.b3.example.com", envoys: 1, via: b1}
+  - {at: 1m34s234ms, do: show-envoy, on: b3, machine: crowd8.b1.example.com, source: local}
+  - {at: 1m34s234ms, do: read-journal, on: b2, actor: some-viewer, limit: 200, pages: 12}
+  - {at: 1m34s234ms, do: verify-journals, on: b1}
+  - {at: 1m45s892ms, do: enroll-with, enrollment_token: t4x60001, hostname: "t4x60001-10-{n}.b3.example.com", envoys: 2, via: b1}
+  - {at: 1m55s972ms, fault: restart, bolt: b1}
+  - {at: 1m56s642ms, fault: agent-restart, envoys: "*"}
+  - {at: 1m56s642ms, fault: restart, bolt: b1}
+  - {at: 1m59s391ms, do: show-run, on: b2, machine: web3.b1.example.com, digits: 4}
+  - {at: 1m59s391ms, do: read-failures, on: b2, dry_run: first}
+  - {at: 1m59s391ms, do: read-journal, on: b3, result: partial, limit: 10, pages: 12, via: [b1, b3]}
+  - {at: 2m665ms, do: make-token, on: b1, as: t11x121665, hostnames: web2.b1.example.com, uses: 2, ttl: 2m}
+  - {at: 2m917ms, do: make-token, on: b2, as: t12x121917, hostnames: crowd2.b1.example.com, uses: 1, ttl: 1d}
+  - {at: 2m1s667ms, do: enroll-with, enrollment_token: t11x121665, hostname: web2.b1.example.com, via: b3, reinstalled: false}
+  - {at: 2m1s917ms, do: take-out, on: b2, envoy: crowd2.b1.example.com, replace: true, by_key: false}
+  - {at: 2m1s926ms, do: enroll-with, enrollment_token: t12x121917, hostname: crowd2.b1.example.com, via: b3, reinstalled: false}
+  - {at: 2m22s555ms, do: explain-license, on: b2}
+  - {at: 2m26s318ms, fault: isolate, bolts: b1, until: 3m48s702ms}
+  - {at: 2m27s489ms, fault: agent-restart, envoys: "*"}
+  - {at: 2m32s590ms, do: drain, on: b2, bolt: b2, rate: 1}
+  - {at: 2m32s924ms, do: drain-status, on: b3, bolt: b2}
+  - {at: 2m33s90ms, do: switch-off-drained, on: b3, bolt: b2, until: 3m28s695ms}
+  - {at: 2m33s550ms, fault: agent-restart, envoys: "*"}
+  - {at: 2m33s550ms, fault: restart, bolt: b3}
+  - {at: 2m57s621ms, do: takeover, on: b3, bolt: b1, dry_run: first}
+  - {at: 3m9s732ms, do: read-envoys, on: b1, limit: 40, dry_run: first}
+  - {at: 3m9s732ms, do: read-envoys, on: b1, policy: 0, offset: 12, limit: 3, pages: 12, via: [b1, b3]}
+  - {at: 3m9s732ms, do: read-envoys, on: b2, descending: true, source: fanout, limit: 40, pages: 12}
+  - {at: 3m13s973ms, fault: disk-slow, bolt: b3, by: 300ms, until: 4m4s469ms}
+  - {at: 3m16s367ms, fault: agent-restart, envoys: "*"}
+  - {at: 3m22s978ms, fault: multicast-cut, to: b3, until: 4m46s164ms}
+  - {at: 3m27s785ms, do: reassign, on: b1, envoy: crowd12.b1.example.com, from: b1, to: b2}
+  - {at: 3m28s152ms, do: order-as, on: b2, bolt: b3, role: viewer, order: push}
+  - {at: 3m56s685ms, fault: multicast-cut, to: b3, until: 4m29s971ms}
+  - {at: 3m57s520ms, do: tamper-journal, bolt: b2, how: behead, entry: 17}
+  - {at: 3m57s880ms, do: sign-in, on: b2, role: operator, times: 1}
+  - {at: 3m59s420ms, do: read-runs, on: b3, before: 2m39s145ms, limit: 500, pages: 12}
+  - {at: 3m59s420ms, do: read-runs, on: b3, limit: 2, pages: 12, dry_run: first}
+  - {at: 3m59s420ms, do: verify-journals, on: b3}
+  - {at: 4m1s319ms, do: verify-journals, on: b3}
+  - {at: 4m1s951ms, do: publish, on: b2, says: load-241951, dry_run: first}
+  - {at: 4m1s992ms, do: publish, on: b2, says: load-241992}
+  - {at: 4m2s599ms, fault: slow, bolt: b1, speed: 0.1%, until: 5m20s}
+  - {at: 4m2s607ms, fault: power-cut, bolt: b2, until: 4m59s435ms}
+  - {at: 4m11s495ms, do: read-journal, on: b1, verb: drain, result: FORBIDDEN, forward: true, limit: 10, pages: 12, gap: 100ms}
+  - {at: 4m15s891ms, do: verify-journals, on: b1}
+  - {at: 4m18s727ms, do: edit, envoys: "*"}
+  - {at: 4m18s727ms, do: push, on: b3, envoys: "*"}
+  - {at: 4m19s374ms, fault: lost-answer, envoys: "*", says: same, until: 4m34s192ms}
+  - {at: 4m19s374ms, fault: agent-restart, envoys: crowd11.b1.example.com}
+  - {at: 4m26s174ms, do: enroll, on: b3, envoys: 4, hostname: "slow266174-{n}.b3.example.com"}
+  - {at: 4m26s694ms, fault: pause, bolt: b3, until: 5m17s585ms}
+  - {at: 4m29s174ms, do: drain, on: b2, bolt: b3, rate: 1}
+  - {at: 4m30s986ms, do: drain-order, on: b2, bolt: b3, order: pause}
+  - {at: 4m31s186ms, fault: restart, bolt: b3}
+  - {at: 4m33s125ms, do: take-out, on: b3, envoy: crowd9.b1.example.com}
+  - {at: 4m33s174ms, do: drain-status, on: b2, bolt: b3}
+  - {at: 4m38s205ms, fault: agent-crash, envoys: "*", until: 5m20s}
+  - {at: 4m59s17ms, do: takeover, on: b1, bolt: b2, dry_run: first}
+  - {at: 5m1s93ms, do: drain-order, on: b2, bolt: b3, order: resume}
+  - {at: 5m50s, do: return, on: b2, bolt: b1}
+  - {at: 5m50s, do: return, on: b2, bolt: b2}
+  - {at: 5m55s, do: repair, activate: true}
+  - {at: 6m10s, do: repair, activate: true}
+  - {at: 6m25s, do: repair, activate: true}
