@@ -69,7 +69,6 @@ export type DropReason =
   | "magic"
   | "foreign"
   | "foreign-spanner"
-  | "unknown-kind"
   | "unknown-author"
   | "replayed"
   | "rate"
@@ -92,7 +91,7 @@ export function unframeDatagram(bytes: Uint8Array, keys: DatagramKeys): Framed |
   if (!equalBytes(bytes.subarray(5, 9), keys.spannerTag)) return "foreign";
   if (!equalBytes(bytes.subarray(9, 13), keys.genesisTag)) return "foreign-spanner";
   const kind = bytes[4] === codes.beacon ? "beacon" : bytes[4] === codes.hint ? "hint" : undefined;
-  if (kind === undefined) return "unknown-kind";
+  if (kind === undefined) return "malformed";
   return {
     kind,
     mac: bytes.slice(13, 21),

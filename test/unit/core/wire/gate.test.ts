@@ -140,7 +140,7 @@ test("WI-1 T15 the codes of the kinds stay, and any other kind is dropped, as is
   const judge = judging();
   const as = (kind: number): Uint8Array => beaconOf(1).with(4, kind);
   expect([beaconOf(1)[4], hintOf(1)[4]]).toEqual([1, 4]);
-  for (const kind of [0, 2, 3, 5]) expect(judge(as(kind))).toBe("unknown-kind");
+  for (const kind of [0, 2, 3, 5]) expect(judge(as(kind))).toBe("malformed");
   // The kind is under the MAC.
   expect(judge(as(4))).toBe("mac");
   expect(judge(frameDatagram("hint", signedBytesOf(signBeacon(beacon(1), east)), keys))).toBe("signature");
