@@ -1,6 +1,6 @@
 /** Real agents of earlier releases at today's bolts. However old, they get any policy that their level can read. */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { sha256Hex } from "../../src/core/kernel/digest.ts";
@@ -62,7 +62,9 @@ test.each([
     const east = fleet.server("east");
     const { home, type } = operatorAt(east);
     await restart(east, before);
-    stacksSaying(east, "before");
+    // Releases before 0.3.0 know no editions.
+    const site = join(stacksSaying(east, "before"), "configcrates/site.vgo");
+    writeFileSync(site, readFileSync(site, "utf8").replace("edition: 1\n", ""));
     for (const line of ["spanner init", "config publish --yes"])
       node(before.vigocli, "--config", east.configFile, ...line.split(" "));
     const vigo = installFrom(east);

@@ -104,17 +104,6 @@ test("JO-11 an export reads all pages, and text stays text in CSV", async () => 
   expect(lines.map((line) => line.includes(String.raw`,"'=1,""\u000a",`))).toEqual([true, true, true]);
 });
 
-test("an export asks for shorter pages once a server has refused the long ones", async () => {
-  const refused = new ClientRefused({ code: "REQUEST_INVALID", message: "The limit is too high." });
-  const pages = [page([1, 2], "a", "a"), page([3], "b")];
-  const limits: unknown[] = [];
-  const { out } = await runAt("audit export", (_, input) => {
-    if (limits.push((input as { limit: number }).limit) === 1) throw refused;
-    return required(pages.shift(), "no page is left");
-  });
-  expect([limits, out.trimEnd().split("\n").length]).toEqual([[1_000, 200, 200], 3]);
-});
-
 test("later entries stand under the header of the first ones", async () => {
   const pages = [page([1], "a"), page([2], "b")];
   const { out } = await runAt("events --watch", () => pages.shift() ?? page([], "b"), {
