@@ -10,9 +10,13 @@ import { answersTo, type StoredAnswers } from "./stored-answers.ts";
 
 /** The store of 0.1-alpha has another form, and answers.test.ts opens it. */
 const frozen = releases.filter((commit) => commit !== firstRelease);
+/** A diff no longer shows the mark of edition 2, as the changelog says. */
+const dropped = ',"+{{ envoy.edition }}: 2"';
 
 test.each(frozen)("RL-3 what the release %s stored opens whole", longTest, async (commit) => {
-  const recorded = JSON.parse(readFileSync(fileOf(commit, "stored.json"), "utf8")) as StoredAnswers;
+  const recorded = JSON.parse(
+    readFileSync(fileOf(commit, "stored.json"), "utf8").replaceAll(dropped, ""),
+  ) as StoredAnswers;
   await using site = new Site(programs, commit);
   await site.start();
   await site.settled();
