@@ -5,14 +5,14 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { enroll } from "../agent/enroll.ts";
 import { StateDir } from "../agent/state-dir.ts";
 import { createLoggers } from "../../adapters/os/log.ts";
 import { AgentConnections } from "../../../transports/grpc/agent-connections.ts";
+import { programFile } from "./program-file.ts";
 
-const mainFile = join(dirname(fileURLToPath(import.meta.url)), "..", "agent", "main.js");
+const mainFile = programFile("agent");
 const connectMs = 5_000;
 
 /** One machine: its folder, and the agent's process while it runs. */

@@ -7,7 +7,6 @@ import { randomInt } from "node:crypto";
 import { createServer, type Server } from "node:net";
 import { hostname } from "node:os";
 import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { createWriteStream, readFileSync, writeFileSync } from "node:fs";
 import { AdminClient } from "../admin-api/client.ts";
 import type { AnswerJson, VerbInput, VerbName } from "../admin-api/verbs.ts";
@@ -21,6 +20,7 @@ import { pinOf } from "../../adapters/crypto/pin.ts";
 import { issueLicense, makeAuthority, type IssueOptions } from "../../adapters/license/license-work.ts";
 import { fingerprintOf, openConfiguredTls } from "../server/server-context.ts";
 import { loadUserText } from "../../adapters/os/user-text.ts";
+import { programFile } from "./program-file.ts";
 
 /** How trial servers are made. */
 export interface TrialOptions {
@@ -48,7 +48,7 @@ const startMs = 300_000;
  * port by listening, for as long as it lives, on a second port `count` above it: its mark.
  */
 const trialPorts = { first: 20_000, count: 6_000 };
-const mainFile = join(dirname(fileURLToPath(import.meta.url)), "..", "server", "main.js");
+const mainFile = programFile("server");
 
 /** One server: its files, and its process while it runs. */
 export class TrialServer {
