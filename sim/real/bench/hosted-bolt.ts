@@ -11,7 +11,8 @@ import { localSocketPath } from "../../../src/programs/admin-api/http/local-sock
 import { eventually, expectAnswer, readConfig, type Licenser } from "../../../src/programs/trial/trial.ts";
 import type { Network } from "../network/network.ts";
 import { programPath } from "../network/preflight.ts";
-import { atExit, programFile, writeText } from "./setup.ts";
+import { programFile } from "../../../src/programs/trial/program-file.ts";
+import { atExit, writeText } from "./setup.ts";
 
 /** Long enough for a transfer on the worst line. */
 export const timeoutMs = 900_000;

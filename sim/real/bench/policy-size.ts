@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { eventually, expectAnswer } from "../../../src/programs/trial/trial.ts";
 import type { Report } from "../../bench/figure.ts";
 import { hostOf, writeLargeStacks } from "./large-stacks.ts";
-import { foundedServer, programFile, scratchFolder, tokenText, usageOf } from "./setup.ts";
+import { programFile } from "../../../src/programs/trial/program-file.ts";
+import { foundedServer, scratchFolder, tokenText, usageOf } from "./setup.ts";
 
 /** A module that makes its process write its resource usage to descriptor 3 when it exits. */
 const usageWriter = `data:text/javascript,import fs from "node:fs";

@@ -12,7 +12,8 @@ import { repeated } from "../../bench/figure.ts";
 import { LinkConditions } from "../../world/link-conditions.ts";
 import { Network } from "../network/network.ts";
 import { HostedBolt, HostedProgram, runOn, timeoutMs, type BoltSite } from "./hosted-bolt.ts";
-import { eachOf, programFile, scratchFolder, writeText } from "./setup.ts";
+import { programFile } from "../../../src/programs/trial/program-file.ts";
+import { eachOf, scratchFolder, writeText } from "./setup.ts";
 
 export interface LineTerms {
   readonly roundTripMs: number;

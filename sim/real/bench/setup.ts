@@ -7,7 +7,6 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
 import { createEd25519 } from "../../../src/adapters/crypto/ed25519.ts";
 import type { SignedEnrollmentToken } from "../../../src/core/fleet-model/statement.ts";
 import { required } from "../../../src/core/kernel/assert.ts";
@@ -44,12 +43,6 @@ export function scratchFolder(): string {
   return folder;
 }
 
-/** The built main file of a program. The parts of a checkout load this file as source, outside of the build. */
-export function programFile(name: "server" | "agent" | "cli"): string {
-  const build = import.meta.url.endsWith(".ts") ? ".build/run/" : "";
-  return fileURLToPath(new URL(`../../../${build}src/programs/${name}/main.js`, import.meta.url));
-}
-
 /** Prepares servers with little traffic of their own, by default one named east. Nothing is started. */
 export async function prepareServers(options: Partial<TrialOptions> = {}): Promise<[TrialServer, ...TrialServer[]]> {
   const folder = options.folder ?? scratchFolder();
@@ -61,7 +54,7 @@ export async function prepareServers(options: Partial<TrialOptions> = {}): Promi
 /** Starts a server and waits until it serves. If it is running, it is killed first. */
 export async function restart(server: TrialServer): Promise<void> {
   await server.end("SIGKILL");
-  server.start([], programFile("server"));
+  server.start();
   atExit(() => server.signal("SIGKILL"));
   await server.ready();
 }
