@@ -24,7 +24,7 @@ const targets = {
   vigocli: ["cli", "database"],
   vigolicense: ["server"],
   vigosim: ["simulator", "viewer", "plots"],
-  compare: ["simulator", "testbed", "switch"],
+  compare: ["simulator", "testbed"],
   playground: ["simulator", "playground"],
   library: ["library", "declarations", "viewer"],
   manual: ["manual"],

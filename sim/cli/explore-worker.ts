@@ -1,10 +1,8 @@
 /** The entry of a build with a planted bug, whose thread explores small histories. */
 import "../../src/adapters/crypto/install-sha256.ts";
 import { workerData } from "node:worker_threads";
-import { Explorer, type Part } from "../fuzz/explore/explorer.ts";
+import { exploring } from "../fuzz/explore/explorer.ts";
 import type { OrderName } from "../fuzz/explore/orders.ts";
 import { serveOrders } from "./threads.ts";
 
-const explorer = new Explorer(workerData as OrderName[]);
-
-serveOrders((part: Part) => explorer.explore(part));
+serveOrders(exploring(workerData as OrderName[]));

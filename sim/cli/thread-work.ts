@@ -2,8 +2,7 @@
 import { workerData } from "node:worker_threads";
 import { playAround, type AroundOrder } from "../campaign/play-around.ts";
 import { playSeed, type SeedOrder } from "../campaign/play-seed.ts";
-import { Explorer, type Part } from "../fuzz/explore/explorer.ts";
-import type { OrderName } from "../fuzz/explore/orders.ts";
+import { exploring } from "../fuzz/explore/explorer.ts";
 import type { Case, Stage } from "../rehearsal/cases.ts";
 import { playCase } from "../rehearsal/outcome.ts";
 import type { WorkerStart } from "./play-all.ts";
@@ -23,10 +22,7 @@ const works = {
   },
   sweep: () => playSweepOrder,
   rehearse: (stage: Stage) => (one: Case) => playCase(stage, one),
-  explore(orders: readonly OrderName[]) {
-    const explorer = new Explorer(orders);
-    return (part: Part) => explorer.explore(part);
-  },
+  explore: exploring,
 };
 
 export function serveWork(): void {

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { expectAnswer } from "../../src/programs/trial/trial.ts";
 import { sharedBrowser } from "../support/browser.ts";
 import { fillStore, type Filled } from "../support/filled-store.ts";
-import { cli, programs } from "../support/run-program.ts";
+import { cli } from "../support/run-program.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
 import { longTest } from "../support/timeouts.ts";
 
@@ -16,7 +16,7 @@ const patience = { timeout: 30_000, interval: 500 };
 async function restart(change = (): Promise<void> => Promise.resolve()): Promise<void> {
   await Promise.all(names.map((name) => server(name).end()));
   await change();
-  for (const name of names) server(name).start([], programs.vigosrv);
+  for (const name of names) server(name).start();
   await Promise.all(names.map((name) => server(name).ready()));
 }
 

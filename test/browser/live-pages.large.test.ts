@@ -5,7 +5,7 @@ import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { sharedBrowser } from "../support/browser.ts";
 import { PageAdmin } from "../support/page-admin.ts";
-import { cli, programs } from "../support/run-program.ts";
+import { cli } from "../support/run-program.ts";
 import { metricOf } from "../support/trial-agent.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
 
@@ -139,7 +139,7 @@ test("a page that stays open while its server restarts leads to signing in, and 
   await page.getByText("No runs match.").waitFor();
   await east.end();
   await page.getByText("No connection to 127.0.0.1").first().waitFor();
-  east.start([], programs.vigosrv);
+  east.start();
   await east.ready();
   await page.getByText("as after a restart").waitFor();
   await page.getByLabel("Token for east").fill(readFileSync(`${east.dataDir}/secrets/admin.token`, "utf8"));

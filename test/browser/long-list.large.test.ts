@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { expectAnswer } from "../../src/programs/trial/trial.ts";
 import { sharedBrowser } from "../support/browser.ts";
 import { fillStore, type Filled } from "../support/filled-store.ts";
-import { cli, programs } from "../support/run-program.ts";
+import { cli } from "../support/run-program.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
 
 const server = sharedFleet({ names: ["east"] });
@@ -36,7 +36,7 @@ test("a long list has the right rows wherever it is scrolled to, and in a filter
   await east.end();
   const filled = { dataDir: east.dataDir, genesis: status.genesis, bolt: status.bolts[0]?.id, name: "east" };
   await fillStore(filled as Filled, 520, Date.now());
-  east.start([], programs.vigosrv);
+  east.start();
   await east.ready();
   const all = (await cli(east, ["envoys", "list", "--all", "-o", "name"])).out.trim().split("\n");
   expect(all).toHaveLength(520);

@@ -7,7 +7,7 @@ import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.t
 import { sharedBrowser } from "../support/browser.ts";
 import { PageAdmin } from "../support/page-admin.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
-import { cli, programs } from "../support/run-program.ts";
+import { cli } from "../support/run-program.ts";
 import { tokenOf, TrialAgent } from "../support/trial-agent.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
 
@@ -26,7 +26,7 @@ async function publish(at: TrialServer, message: string, plan = "", exit = 0): P
 async function restart(at: TrialServer, config: string): Promise<void> {
   await at.end();
   writeFileSync(at.configFile, config);
-  at.start([], programs.vigosrv);
+  at.start();
   await at.ready();
 }
 

@@ -10,7 +10,7 @@ import { expectAnswer, foundTrial, seeEachOther, type TrialServer } from "../../
 import { sharedBrowser } from "../support/browser.ts";
 import { PageAdmin } from "../support/page-admin.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
-import { cli, programs } from "../support/run-program.ts";
+import { cli } from "../support/run-program.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 import { TrialAgent } from "../support/trial-agent.ts";
 
@@ -64,7 +64,7 @@ async function publish(content: string): Promise<void> {
 
 async function startAgent(): Promise<void> {
   await agent.enrollHere((await said(`envoys token create ${hostname}`)).split("\n")[0] ?? "", waitTimeoutMs);
-  agent.start(["run"], programs.vigo);
+  agent.start(["run"]);
   await expectServedBy("west");
 }
 
@@ -95,7 +95,7 @@ test("a bolt and a machine are added by the lines that the page shows once", asy
   const [token = "no token"] = /vigot1-[^;]+/u.exec(install) ?? [];
   expect(await server("east").client().get("/bootstrap")).toContain(install.replace(token, "TEXT"));
   await agent.enrollHere(token, waitTimeoutMs);
-  agent.start(["run"], programs.vigo);
+  agent.start(["run"]);
   await ann.sees(`${hostname} checked in at west`);
   await ann.expectSound();
   await ann.close();
@@ -342,7 +342,7 @@ test("OR-5 a bolt dies in an order, is failed over, and returns; another is remo
   await expectSaid("spanner bolt drain west --dead --dry-run", "would");
   await ann.order("Fail over", "west is fenced", { name: "west" });
   await expectSaid("spanner status", "fenced");
-  server("west").start([], programs.vigosrv);
+  server("west").start();
   await bob.sees("It is not known whether");
   await expectSaid("spanner bolt return west --dry-run", "would");
   await ann.order("Return", "west accepts envoys again");

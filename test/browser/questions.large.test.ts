@@ -8,7 +8,7 @@ import { eventually, expectAnswer } from "../../src/programs/trial/trial.ts";
 import { sharedBrowser } from "../support/browser.ts";
 import { PageAdmin } from "../support/page-admin.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
-import { cli, programs } from "../support/run-program.ts";
+import { cli } from "../support/run-program.ts";
 import { tokenOf } from "../support/trial-agent.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
 
@@ -47,7 +47,7 @@ beforeAll(async () => {
     const machine = new TrialMachine(hostname, join(server("north").folder, hostname));
     machines.set(hostname, machine);
     await machine.enrollHere(await tokenOf(server("north"), hostname), waitTimeoutMs);
-    machine.start(["run"], programs.vigo);
+    machine.start(["run"]);
   }
   await counted({}, 4);
   await counted({ policyState: "applied" }, 3);

@@ -160,7 +160,7 @@ test("AD-5 T1 a revoked bundle, one for a key that is another's, a good one, and
   const wrapped = `\r\n  ${code.slice(0, 60)}\r\n  ${code.slice(60)}\n`;
   expect((await vigocli(west, joining, wrapped)).code).toBe(0);
   const north = server("north");
-  north.start([], programs.vigosrv);
+  north.start();
   await north.ready();
   const spent = await joinWith(north, code);
   expectRefused(spent, "TOKEN_SPENT", 6);

@@ -256,7 +256,7 @@ test("GS-14 T12 one identity that runs twice shows as duplicate on every bolt, a
     .replace(`:${east.apiPort}"`, `:${clone.apiPort}"`);
   writeFileSync(clone.configFile, moved);
   await fleet.start("east");
-  clone.start([], programs.vigosrv);
+  clone.start();
   await clone.ready();
   const isMarked = async (server: TrialServer): Promise<boolean> => {
     const { status } = expectAnswer(await server.ask("status", {}), "status");

@@ -9,7 +9,7 @@ import { AdminClient } from "../../src/programs/admin-api/client.ts";
 import { exitCodes } from "../../src/core/kernel/errors/exit-codes.ts";
 import { writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
 import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
-import { cli, programs, runProgram, vigocli, type Ended } from "../support/run-program.ts";
+import { cli, runProgram, vigocli, type Ended } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { tokenOf } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
@@ -49,7 +49,7 @@ async function backUp(server: TrialServer): Promise<() => Promise<string>> {
     await server.end();
     const { code, err } = await vigocli(server, ["backup", "restore", ...file, "--replace", "--yes"]);
     expect(code, err).toBe(0);
-    server.start([], programs.vigosrv);
+    server.start();
     await server.ready();
     return err;
   };

@@ -7,7 +7,6 @@ import { required } from "../../src/core/kernel/assert.ts";
 import { processHost } from "../../src/programs/cli/host.ts";
 import { run } from "../support/cli-world.ts";
 import { longTest, waitTimeoutMs } from "../support/timeouts.ts";
-import { programs } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { metricOf, tokenOf, TrialAgent } from "../support/trial-agent.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
@@ -64,7 +63,7 @@ test("a bad version halts at its canary and is aborted, and a fix reaches all", 
   const waiting = publish("fixed", "--wait");
   await expect.poll(texts).toContain("fixed");
   await server("east").end("SIGKILL");
-  server("east").start([], programs.vigosrv);
+  server("east").start();
   expect(await waiting).toMatch(/^0 .*has finished/su);
   expect(texts()).toEqual(["fixed", "fixed", "fixed"]);
   expect(await publish("urgent", "--now --wait")).toMatch(/^0 /u);

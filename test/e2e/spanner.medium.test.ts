@@ -9,7 +9,6 @@ import type { BoltReport } from "../../src/core/protocol/status.ts";
 import { eventually, expectAnswer, seeEachOther, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
 import { refusedStart } from "../support/refused-start.ts";
-import { programs } from "../support/run-program.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 
 let fleet: TrialFleet | null = null;
@@ -143,7 +142,7 @@ test("HO-6 a recording of a real server replays without divergence and holds no 
   const east = fleet.server("east");
   const west = fleet.server("west");
   const folder = join(east.folder, "recording");
-  east.start(["--record", folder], programs.vigosrv);
+  east.start(["--record", folder]);
   await Promise.all([east.ready(), fleet.start("west")]);
   const founded = expectAnswer(await east.ask("init", {}), "founded");
   const { code } = expectAnswer(await east.ask("invite", {}), "invited");

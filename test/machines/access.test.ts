@@ -9,7 +9,7 @@ import { seeEachOther, type TrialServer } from "../../src/programs/trial/trial.t
 import { run } from "../support/cli-world.ts";
 import { sampleLines } from "../support/command-tree.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
-import { cli, programs } from "../support/run-program.ts";
+import { cli } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
 
@@ -79,7 +79,7 @@ test("AC-6 T44 a token revoked at one bolt opens nothing at another, also after 
   await east.end("SIGKILL");
   west.signal("SIGCONT");
   expect(await opens(west)).toBe(false);
-  east.start([], programs.vigosrv);
+  east.start();
   await east.ready();
   await expect.poll(() => seeEachOther([east, west])).toBe(true);
   expect(await opens(east)).toBe(false);

@@ -8,7 +8,6 @@ import { fieldsOf } from "../../src/programs/cli/session.ts";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";
 import { json, run } from "../support/cli-world.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
-import { programs } from "../support/run-program.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
 import { sharedFleet, TrialFleet } from "../support/trial-fleet.ts";
 
@@ -179,14 +178,14 @@ async function mergeLists(): Promise<void> {
   await west.end();
   expect(await cli("authors remove anne --key bob")).toMatch(/^3 .*ORDER_UNCONFIRMED/su);
   await east.end();
-  west.start([], programs.vigosrv);
+  west.start();
   await west.ready();
   expect(await cli("authors need 1 --key bob", "west", { homeFolder: home("bobs") })).toMatch(
     /^3 .*ORDER_UNCONFIRMED/su,
   );
   machine().start();
   await soon(() => machine().status().authors).toMatchObject({ list: { number: 7 } });
-  east.start([], programs.vigosrv);
+  east.start();
   await east.ready();
   await soon(() => cli("authors")).toContain("vigocli authors merge");
   expect(await cli("authors merge --key bob")).toMatch(/^0 /u);
@@ -226,7 +225,7 @@ async function loseDatabase(): Promise<void> {
   await Promise.all([east.end(), server("west").end()]);
   for (const name of ["db", "bolt/member.json"]) rmSync(join(east.dataDir, name), { recursive: true });
   writeFileSync(east.configFile, readFileSync(east.configFile, "utf8").replace("*.east", "*.west"));
-  east.start([], programs.vigosrv);
+  east.start();
   await east.ready();
   await east.ask("init", {});
   expect(await cli("config publish")).toMatch(/^6 AUTHORS_DIFFER.*authors restore/u);

@@ -26,7 +26,7 @@ import { inspectSecrets } from "../../src/adapters/os/secrets.ts";
 import { decodeToken } from "../../src/core/wire/token-text.ts";
 import { expectAnswer, readConfig, seeEachOther, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { waitTimeoutMs } from "../support/timeouts.ts";
-import { cli, expectRefused, programs, runProgram, vigocli, type Ended } from "../support/run-program.ts";
+import { cli, expectRefused, runProgram, vigocli, type Ended } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
 import { expectPublished } from "../support/verb-schemas.ts";
@@ -114,7 +114,7 @@ test("BK-2 a bolt backed up under 200 runs a second comes back with all it had a
   await publish(west, "while east was lost", 3);
 
   expect(await done("restore one")).toMatchObject({ envoys: agentCount, keptIn: null, needsLicense: false });
-  east.start([], programs.vigosrv);
+  east.start();
   await east.ready();
   const kept = new Set(await runsOf(east));
   expect(before.filter((run) => !kept.has(run))).toEqual([]);
@@ -163,7 +163,7 @@ test("a timer's backups are kept by number, and the server knows how each ended,
   await west.end();
   await create();
   const first = readdirSync(pathOf("nightly")).map((name) => pathOf(`nightly/${name}`));
-  west.start([], programs.vigosrv);
+  west.start();
   await west.ready();
   expect(await check()).toMatch(/^ok +the last successful backup was made at/u);
   expect(await create()).toMatchObject({ deleted: first });
@@ -193,7 +193,7 @@ test("a damaged database gives no backup, running or stopped, and doctor names t
     code: 0,
     err: expect.stringContaining("was damaged or missing on the server") as unknown,
   });
-  east.start([], programs.vigosrv);
+  east.start();
   await east.ready();
   rot(east);
   const advice = /^DATABASE_DAMAGED: .*vigocli backup restore .*spanner bolt join --again$/u;
@@ -216,7 +216,7 @@ test("AD-28 a founder without db/ gives no backup, joins again, and ends if db/ 
   const west = server("west");
   rmSync(join(east.dataDir, "db"), { recursive: true });
   expect(await databaseCheck(east)).toMatch(/^DATABASE_LOST/u);
-  east.start([], programs.vigosrv);
+  east.start();
   await expect.poll(() => east.log(), longWait).toContain("The database is lost");
   expect((await vigocli(east, ["spanner", "status"])).out).not.toContain("spanner init");
   expectRefused(await vigocli(east, ["spanner", "init"]), "DATABASE_LOST", 1);

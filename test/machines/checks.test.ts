@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";
 import { alertRules, dashboardQueries } from "../support/prometheus.ts";
-import { cli, expectRefused, programs, vigocli } from "../support/run-program.ts";
+import { cli, expectRefused, vigocli } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
 
@@ -20,7 +20,7 @@ function setPatterns({ configFile }: TrialServer, ...patterns: string[]): void {
 
 async function restart(one: TrialServer): Promise<void> {
   await one.end();
-  one.start([], programs.vigosrv);
+  one.start();
 }
 
 test("promtool finds no fault with the metrics", async () => {

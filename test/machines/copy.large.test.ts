@@ -112,7 +112,7 @@ test(
     await writesWait(primary);
     await pair.kill(primary, 3_000);
     const told = (): number[] => agents.flatMap(({ noted, served }) => [noted.length, served.length]);
-    primary.start([], programs.vigosrv);
+    primary.start();
     const readiness = (): Promise<string> => primary.client().get("/readyz").catch(String);
     await until("/readyz names the standby", async () => (await readiness()).includes("waits for its standby two"));
     const before = told();
@@ -157,7 +157,7 @@ test("SB-7 SB-24 a primary whose db/ is old, or gone, has everything again befor
   // While its standby is away this primary writes nothing, so it could mint no invite (AD-29).
   await pair.kill(pair.standby);
   pair.loseDatabase(pair.standby);
-  pair.standby.start([], programs.vigosrv);
+  pair.standby.start();
   await until("the standby knows its loss", () => pair.standby.log().includes("vigocli peer join --again"));
   await order(pair.standby, "peer join --again");
   await expectEqualCopy(pair);

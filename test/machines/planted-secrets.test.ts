@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { verbs } from "../../src/programs/admin-api/verbs.ts";
 import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
-import { cliHere, expectRefused, programs, runProgram } from "../support/run-program.ts";
+import { cliHere, expectRefused, runProgram } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { tokenOf, TrialAgent } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
@@ -91,7 +91,7 @@ test("SC-8 SC-7 T60 no secret is in what the programs write, and their recording
   onTestFinished(() => fleet.end());
   const east = fleet.server("east");
   const west = fleet.server("west");
-  const start = (server: TrialServer): void => server.start(["--record", join(server.folder, "rec")], programs.vigosrv);
+  const start = (server: TrialServer): void => server.start(["--record", join(server.folder, "rec")]);
   for (const { configFile } of fleet.servers)
     writeFileSync(configFile, readFileSync(configFile, "utf8").replace("level: info", "level: trace"));
   fleet.servers.forEach(start);

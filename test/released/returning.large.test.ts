@@ -122,7 +122,7 @@ test("RL-8 SK-4 an agent of 0.1-alpha gets merged and signed policies, and a new
   await expect.poll(() => said(machine)).toBe("signed");
 
   await machine.end();
-  machine.start(["run"], programs.vigo);
+  machine.start(["run"]);
   await expect.poll(() => said(machine, "link")).toBe("newest");
 });
 

@@ -8,6 +8,7 @@ import { openScenarios, shippedFolder } from "../../sim/host/files.ts";
 import { runProgram } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { longTest } from "../support/timeouts.ts";
+import { claimsSomething } from "../support/shipped-scenarios.ts";
 import { git } from "./releases.ts";
 
 /** These run releases before the last one, or expect what a bolt did only for their sake. */
@@ -44,7 +45,7 @@ function scenariosIn(folder: string): (readonly [content: string, path: string])
   const policies = names.filter((name) => !name.endsWith(".yaml")).map((name) => name + read(name));
   return names
     .filter((name) => name.endsWith(".yaml") && !leftOut.some((start) => name.startsWith(start)))
-    .filter((name) => !name.startsWith("found/") || /^(?:expect|catches):/mu.test(read(name)))
+    .filter((name) => !name.startsWith("found/") || claimsSomething(read(name)))
     .map((name) => {
       const path = join(folder, name);
       const opened = openScenarios([path]);

@@ -2,7 +2,6 @@
 import { rmSync } from "node:fs";
 import { eventually, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { waitTimeoutMs } from "./timeouts.ts";
-import { programs } from "./run-program.ts";
 
 interface RefusedStart {
   readonly code: number | string;
@@ -15,7 +14,7 @@ interface RefusedStart {
 /** Starts it with an empty log. Waits for its end and for the refusal, which may reach the log later. */
 export async function refusedStart(server: TrialServer, args: readonly string[] = []): Promise<RefusedStart> {
   rmSync(server.logFile, { force: true });
-  server.start(args, programs.vigosrv);
+  server.start(args);
   await eventually(
     () => Promise.resolve(server.exitCode !== null && /^[A-Z_]+: .*\n/mu.test(server.log())),
     waitTimeoutMs,

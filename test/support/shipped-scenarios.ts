@@ -20,6 +20,9 @@ export const usualScenarios = readdirSync(join(root, "scenarios"), { recursive: 
   .filter((path) => path.endsWith(".yaml") && ![...largestScenarios, tooLarge].includes(path))
   .sort();
 
+/** Whether the text of a scenario says what has to happen, or which planted bug it finds. */
+export const claimsSomething = (text: string): boolean => /^(?:expect|catches):/mu.test(text);
+
 /** All have passed, and the examples without a warning. Shrunk random scenarios keep faults that only shift the timing. */
 export function expectPassed(runs: ReturnType<typeof runsOf>): void {
   expect(runs.filter(({ ok }) => !ok)).toEqual([]);

@@ -6,7 +6,7 @@ import { statusText, type AgentStatus } from "../../src/programs/agent/status.ts
 import { eventually, expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { TrialMachine } from "../../src/programs/trial/trial-agent.ts";
 import { waitTimeoutMs } from "./timeouts.ts";
-import { programs, runProgram, type Ended } from "./run-program.ts";
+import { runProgram, type Ended } from "./run-program.ts";
 import { readAgentStatus } from "./verb-schemas.ts";
 import { tempFolder } from "./temp-folder.ts";
 
@@ -29,7 +29,7 @@ export class TrialAgent extends TrialMachine {
   }
 
   override start(command: readonly string[] = ["run"]): void {
-    super.start(command, programs.vigo);
+    super.start(command);
     onTestFinished(() => this.signal("SIGKILL"));
   }
 

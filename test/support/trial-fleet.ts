@@ -11,7 +11,6 @@ import {
   type TrialOptions,
   type TrialServer,
 } from "../../src/programs/trial/trial.ts";
-import { programs } from "./run-program.ts";
 import { tempFolder } from "./temp-folder.ts";
 
 type FleetOrder = Partial<TrialOptions> & { readonly names: readonly string[] };
@@ -56,7 +55,7 @@ export class TrialFleet {
 
   async start(...names: string[]): Promise<void> {
     const chosen = names.length === 0 ? this.servers : names.map((name) => this.server(name));
-    for (const server of chosen) server.start([], programs.vigosrv);
+    for (const server of chosen) server.start();
     await Promise.all(chosen.map((server) => server.ready()));
   }
 

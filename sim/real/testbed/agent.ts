@@ -187,7 +187,7 @@ export class RealAgent {
   #vigo([command = "", ...args]: readonly string[], onLog: (line: LogLine) => void = () => undefined): Running {
     const { programs, site } = this.#ctx;
     this.#running = programs.start({
-      program: "vigo",
+      program: "agent",
       args: [command, "--root", this.root, "--log-format", "json", ...args],
       onLog,
       enter: (line) => site.besideServer(this.beside, line),

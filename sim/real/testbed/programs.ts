@@ -2,14 +2,14 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { appendFileSync, readFileSync, readdirSync } from "node:fs";
 import { createInterface } from "node:readline";
-import { fileURLToPath } from "node:url";
+import { programFile } from "../../../src/programs/trial/program-file.ts";
 
 export type CommandLine = readonly [file: string, args: readonly string[]];
 /** Makes a command line that runs the given one on some machine. */
 export type Enter = (line: CommandLine) => CommandLine;
 
 export interface Launch {
-  readonly program: keyof typeof mains;
+  readonly program: Parameters<typeof programFile>[0];
   readonly args: readonly string[];
   readonly enter: Enter;
   /** The file that gets everything the program writes to stderr. */
@@ -39,11 +39,6 @@ export interface Running {
   readonly ended: Promise<Ended>;
 }
 
-const mains = {
-  vigosrv: new URL("../../../src/programs/server/main.js", import.meta.url),
-  vigo: new URL("../../../src/programs/agent/main.js", import.meta.url),
-  vigocli: new URL("../../../src/programs/cli/main.js", import.meta.url),
-};
 const preload = new URL("./preload.js", import.meta.url);
 const errCharactersMax = 20_000;
 /** The longest wait for a process to obey SIGSTOP, which on a busy machine it does late. */
@@ -54,7 +49,7 @@ export class Programs {
   #isClosed = false;
 
   start({ program, args, enter, logFile, environment, onLog }: Launch): Running {
-    const [file, all] = enter([process.execPath, ["--import", preload.href, fileURLToPath(mains[program]), ...args]]);
+    const [file, all] = enter([process.execPath, ["--import", preload.href, programFile(program), ...args]]);
     const child = spawn(file, all, {
       env: { ...ownEnvironment(), ...environment },
       stdio: ["ignore", "pipe", "pipe", "ipc"],

@@ -150,7 +150,7 @@ export class RealServer {
     // This is checked after the wait, during which another start may have come.
     if (this.isUp) return;
     const running = this.#ctx.programs.start({
-      program: "vigosrv",
+      program: "server",
       args: ["--config", this.#writeSettings()],
       logFile: join(this.folder, "vigosrv.log"),
       environment: { [clockVariable]: JSON.stringify(this.#clock) },
@@ -247,7 +247,7 @@ export class RealServer {
 
   vigocli(args: readonly string[]): Promise<Ended> {
     return this.#ctx.programs.start({
-      program: "vigocli",
+      program: "cli",
       args: ["--config", this.#configFile(), "--output", "json", "--quiet", ...args],
       enter: (line) => this.#enter(line),
       logFile: join(this.folder, "vigocli.log"),

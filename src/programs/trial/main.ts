@@ -20,6 +20,7 @@ import {
   seeEachOther,
   type TrialServer,
 } from "./trial.ts";
+import { programFile } from "./program-file.ts";
 import { TrialMachine } from "./trial-agent.ts";
 import { managedFile, writeBadStacks, writeTrialStacks } from "./trial-policy.ts";
 
@@ -27,7 +28,6 @@ const startMs = 60_000;
 const freshMs = 60_000;
 const convergedMs = 60_000;
 const top = join(dirname(fileURLToPath(import.meta.url)), "..", "..", "..", "..", "..");
-const cliFile = join(dirname(fileURLToPath(import.meta.url)), "..", "cli", "main.js");
 const isByNpm = process.env["npm_lifecycle_event"] === "start";
 const called = isByNpm ? "npm start --" : "vigosrv trial";
 /** How the other programs are called from here. */
@@ -130,7 +130,7 @@ function whyNotConverged(): string {
 
 /** The output of a vigocli command for this server. */
 async function shown(server: TrialServer, ...command: string[]): Promise<string> {
-  const child = spawn(process.execPath, [cliFile, ...configOf(server), ...command], {
+  const child = spawn(process.execPath, [programFile("cli"), ...configOf(server), ...command], {
     stdio: ["ignore", "pipe", "inherit"],
   });
   let text = "";
