@@ -14,8 +14,8 @@ export interface SpannerViews {
 export interface SpannerReadsAbove {
   /** A heartbeat announces the head of this bolt's fleet. */
   fleetHead(): FleetHead;
-  /** A bolt that leaves or is removed leaves machines behind, and the order has to say so. */
-  readonly machines: Pick<MachinesView, "leftBy">;
+  /** A bolt that leaves or is removed leaves machines behind, and the order has to say so. One without any may be vacant. */
+  readonly machines: Pick<MachinesView, "leftBy" | "hasNone">;
   /** Machines that take only signed policies would refuse those of another spanner, so their bolt may not join one. */
   takesOnlySignedPolicies(): boolean;
 }

@@ -1,0 +1,57 @@
+/**
+ * Says how each bolt counts, so that nothing else decides whom to wait for.
+ *
+ *   a member is                 takes machines   orders and checks   questions about machines   what only its disk has
+ *   active                      yes              miss it             miss it                    misses it
+ *   draining, with machines     no               miss it             miss it                    misses it
+ *   dead, with machines         no               do without it       miss it                    misses it
+ *   vacant                      no               do without it       do without it              misses it
+ *
+ * A member that others miss in their orders is "in service". Every member is asked while it is linked, whatever it counts
+ * for. Since nobody waits for a bolt that is out of service, it must not act on what it knew (vouching.ts).
+ */
+import type { BoltId } from "../kernel/id.ts";
+import type { MachinesView } from "../protocol/machines.ts";
+import { runsLastRelease } from "../roster/releases.ts";
+import { isLost } from "../roster/view.ts";
+import type { PlainWorld } from "./context.ts";
+
+export interface Counting extends Pick<PlainWorld, "roster" | "self" | "copy"> {
+  readonly machines: Pick<MachinesView, "hasNone">;
+}
+
+/** Whether the bolt is a member that is neither being drained, leaving nor declared dead. */
+export function takesMachines(bolt: BoltId, { roster }: Pick<Counting, "roster">): boolean {
+  return roster.routing().stateOf(bolt) === "active";
+}
+
+/**
+ * Whether another member is drained or declared dead, and has no machine. Both facts are signed and stored, so the answer
+ * outlasts a restart. Links do not matter: that of a bolt which has lost power stays up for a while.
+ */
+export function isVacant(bolt: BoltId, world: Counting): boolean {
+  const state = world.roster.routing().stateOf(bolt);
+  if (bolt === world.self || (state !== "draining" && state !== "fenced")) return false;
+  return !holdsUpWrites(bolt, world) && world.machines.hasNone(bolt);
+}
+
+/** Whether the bolt is the standby of a primary with `sync: one`, whose writes wait for it. */
+export function holdsUpWrites(bolt: BoltId, { roster, self, copy }: Omit<Counting, "machines">): boolean {
+  const { standbys, standIns } = roster.view();
+  return standbys.entries().some(([primary, standby]) => {
+    if (standby !== bolt) return false;
+    if (primary === self) return copy?.sending?.isSynchronous === true;
+    // For 0.7.0, which does not tell.
+    return standIns.get(primary)?.isSynchronous === true || runsLastRelease(roster, primary);
+  });
+}
+
+/** Whether orders and checks miss this bolt while it is silent. */
+export function isInService(bolt: BoltId, world: Counting): boolean {
+  return !isLost(world.roster.view(), bolt) && !isVacant(bolt, world);
+}
+
+/** The other members that are in service. */
+export function peersInService(world: Counting): readonly BoltId[] {
+  return world.roster.view().members.flatMap(({ id }) => (id !== world.self && isInService(id, world) ? id : []));
+}
