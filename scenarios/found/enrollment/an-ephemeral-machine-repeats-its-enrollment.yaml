@@ -1,5 +1,5 @@
 name: an ephemeral machine repeats its enrollment
-about: The answers of a stand-in get lost. It keeps the machine for forget_after from the last request, not from the first.
+about: The answers of a substitute get lost. It keeps the machine for forget_after from the last request, not from the first.
 catches: repeated-enrollment-is-not-heard
 seed: 446
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, forget_after: 30s, each: {b1: {nodes: 2, license_mode: aggregate}}}

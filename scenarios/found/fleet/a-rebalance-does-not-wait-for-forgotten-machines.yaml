@@ -1,6 +1,6 @@
 name: a rebalance does not wait for forgotten machines
 about: >-
-  Two ephemeral machines are cut off with the bolt to which they belong. The bolt that stands in forgets them and ends
+  Two ephemeral machines are cut off with the bolt to which they belong. The substitute forgets them and ends
   its rebalance. When they come back, it serves them, and has broken no promise.
 bolts: {count: 2, tier1: 5s, checkin: 10s, forget_after: 1m}
 settle: 2m

@@ -1,5 +1,5 @@
 name: an ephemeral machine enrolls at two bolts
-about: It never takes the answer of the bolt that stands in, which forgets it once the other bolt lists it.
+about: It never takes the answer of the substitute, which forgets it once the other bolt lists it.
 seed: 780000496
 bolts: {count: 2, tier1: 5s, tier2: 1m, checkin: 10s, each: {}}
 settle: 2m50s

@@ -3,8 +3,9 @@ import { compareText } from "../../../src/core/kernel/collections.ts";
 import { sha256Hex } from "../../../src/core/kernel/digest.ts";
 import { fromHex } from "../../../src/core/kernel/hex.ts";
 import type { BoltId, RowId } from "../../../src/core/kernel/id.ts";
+import { lastRelease } from "../../../src/core/kernel/oldest-peer.ts";
 import type { SignedProfile } from "../../../src/core/roster/profile.ts";
-import type { NameStandby, Preface, Row, RowHeader, SignedRow } from "../../../src/core/roster/row.ts";
+import type { NameStandby, NameStandIns, Preface, Row, RowHeader, SignedRow } from "../../../src/core/roster/row.ts";
 import type { Member } from "../../../src/core/roster/view.ts";
 import type { History } from "./history.ts";
 import { namesOf } from "./mergeable.ts";
@@ -26,6 +27,7 @@ export class ReferenceRoster {
   readonly profiles = new Map<BoltId, SignedProfile>();
   readonly namings = new Map<BoltId, NameStandby>();
   readonly standbys = new Map<BoltId, BoltId>();
+  readonly standIns = new Map<BoltId, NameStandIns>();
   /** The valid claims of members, oldest first. */
   readonly claims: readonly Claim[];
   /** Their claims to the rest, oldest first. */
@@ -41,9 +43,10 @@ export class ReferenceRoster {
     this.#fenced = new Map(this.view.fenced());
     for (const profile of profiles.toSorted((a, b) => compareText(sortKeyOf(a), sortKeyOf(b))))
       if (this.knowsKey(profile.message.origin)) this.profiles.set(profile.message.origin, profile);
-    for (const row of this.view.rows)
-      if (row.body.kind === "standby" && this.seat(row.origin) && this.view.counts(row))
-        this.namings.set(row.origin, row.body);
+    for (const { origin, body } of this.view.rows.filter((row) => this.seat(row.origin) && this.view.counts(row))) {
+      if (body.kind === "standby") this.namings.set(origin, body);
+      if (body.kind === "stand-ins") this.standIns.set(origin, body);
+    }
     for (const { id } of this.members)
       for (const primary of this.namings.get(id)?.primaries ?? [])
         if (primary !== id && this.namings.get(primary)?.standby === id) this.standbys.set(primary, id);
@@ -151,7 +154,10 @@ export class ReferenceRoster {
     return [...this.claims, ...this.rests].filter(({ bolt }) => this.state(bolt) === "active");
   }
 
-  route(hostname: string, except: BoltId | null): object | undefined {
+  route(
+    hostname: string,
+    except: BoltId | null,
+  ): Readonly<Record<string, string | undefined> & { owner: BoltId | undefined }> | undefined {
     const serves = (bolt?: BoltId): boolean => bolt !== undefined && bolt !== except && this.state(bolt) === "active";
     for (const { bolt, pattern } of [{ bolt: this.pinned(hostname), pattern: undefined }, ...this.claimsTo(hostname)]) {
       if (bolt === undefined || this.state(bolt) === "out") continue;
@@ -159,6 +165,26 @@ export class ReferenceRoster {
       if (serves(this.standbys.get(bolt))) return { owner: this.standbys.get(bolt), pattern, inPlaceOf: bolt };
     }
     return undefined;
+  }
+
+  claimant(hostname: string): BoltId | undefined {
+    const bolts = [this.pinned(hostname), ...this.claimsTo(hostname).map(({ bolt }) => bolt)];
+    return bolts.find((bolt) => bolt !== undefined && this.state(bolt) !== "out");
+  }
+
+  enrolling(hostname: string): BoltId | undefined {
+    const claimant = this.claimant(hostname);
+    return this.route(hostname, null)?.owner ?? (claimant && this.standInOf(claimant));
+  }
+
+  standInOf(bolt: BoltId): BoltId | undefined {
+    const isOld = (id: BoltId): boolean => this.profiles.get(id)?.message.softwareVersion === lastRelease;
+    const { preferred, accepted } = this.standIns.get(bolt) ?? {};
+    const fit = this.members
+      .map(({ id }) => id)
+      .filter((id) => id !== bolt && this.state(id) === "active" && !isOld(id) && !isOld(bolt))
+      .filter((id) => !accepted || accepted.includes(id));
+    return fit.find((id) => id === preferred) ?? fit[0];
   }
 
   contests(): unknown[] {

@@ -1684,6 +1684,7 @@ export type Status = {
       readonly offline: number;
     };
     /** The machines for which its drain still waits; with 0 it can be switched off. Left out without a drain. */ readonly awaited?: number;
+    /** It has no machine and takes none, so nothing waits for it. */ readonly isVacant?: true;
     /** The age of its newest heartbeat; null without one, 0 for this bolt. */ readonly ageMs: number | null;
     /** The age of the copy of its fleet; null without one, 0 for this bolt. */ readonly rowsAgeMs: number | null;
     readonly staleAfterMs: number;

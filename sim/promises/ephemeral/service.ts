@@ -68,7 +68,7 @@ export class Service implements Judge {
         ?.bolts.some(({ patterns, takesRest }) => takesRest || patterns.some((one) => matchesText(one, hostname))) ===
       true
     )
-      scene.fail("P6", by, `does not stand in for the owner of ${hostname}`);
+      scene.fail("P6", by, `does not substitute for the owner of ${hostname}`);
   }
 
   check(): void {

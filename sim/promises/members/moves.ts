@@ -17,7 +17,7 @@ import type { SentRequest } from "../../invariants/oracle.ts";
 import type { Judge, Scene } from "../judge.ts";
 import { mayHaveHappened } from "./effects.ts";
 import type { MoveOrder, MoveOrders } from "./move-orders.ts";
-import { ownerOf } from "./owners.ts";
+import { enrollerOf, ownerOf } from "./owners.ts";
 import type { Placements } from "./placements.ts";
 import { reportOf, type BoltView, type BoltViews } from "./bolt-views.ts";
 
@@ -106,13 +106,14 @@ export class MovesJudge implements Judge {
     const view = this.#steadySince(server, madeUs);
     if (view === null || request.renames !== undefined || (request.again && owner !== null)) return;
     const hostname = request.hostname.toLowerCase();
-    const dueBy = (one: BoltView): BoltId | null => ownerOf(one, hostname)?.bolt ?? null;
+    const dueBy = (one: BoltView): BoltId | null => enrollerOf(one, hostname);
     const due = dueBy(view);
     if (due === owner) return;
-    const mayStandIn = envoy.isEphemeral && owner !== null;
+    const maySubstitute = envoy.isEphemeral && owner !== null;
     const { world, judges } = this.#scene;
-    const isOwnerThere = (): boolean => due !== null && world.calm.holdsSince(world.loop.nowUs, "members");
-    if (mayStandIn && !judges("P8 no bolt had to stand in for the owner", isOwnerThere())) return;
+    const isOwnerThere = (): boolean =>
+      ownerOf(view, hostname) !== null && world.calm.holdsSince(world.loop.nowUs, "members");
+    if (maySubstitute && !judges("P8 no bolt had to substitute for the owner", isOwnerThere())) return;
     // A placement names a key, so a clone or a thief may have enrolled the machine, by rows of its own.
     const mayHaveEnrolled = (twin: SimProcess): boolean => {
       if (twin === server || twin.id !== owner || !twin.isUp()) return false;

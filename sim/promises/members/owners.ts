@@ -1,10 +1,11 @@
-/** Finds who owns a hostname, by trying every claim in the order of age (P8; VI-15, VI-16, VI-22, VI-26, SB-14). */
+/** Finds who owns a hostname, by trying every claim in the order of age (P8; VI-15, VI-16, VI-22, VI-26, VI-27, SB-14). */
 import type { BoltId } from "../../../src/core/kernel/id.ts";
+import { lastRelease } from "../../../src/core/kernel/oldest-peer.ts";
 import type { RouteReport } from "../../../src/core/protocol/moves.ts";
 import type { ClaimedNames } from "../../../src/core/roster/rest.ts";
 import { fits, isValidHostname, normalForm, sharedHostname } from "./globs.ts";
 import type { Seat } from "./member-list.ts";
-import { differences, stateOf, type BoltView } from "./bolt-views.ts";
+import { differences, reportOf, stateOf, type BoltView } from "./bolt-views.ts";
 
 interface Claim {
   readonly bolt: BoltId;
@@ -62,6 +63,26 @@ export function ownerOf(
   return null;
 }
 
+/** The member whose pin or claim comes first, whatever its state. */
+function claimantOf(view: BoltView, hostname: string): BoltId | undefined {
+  const claims = [view.list.pins().get(hostname) ?? [], claimsTo(view, hostname)].flat();
+  return claims.find(({ bolt }) => view.list.isMember(bolt))?.bolt;
+}
+
+/** The bolt at which a new machine lands: the owner of its hostname, or else the stand-in of the first claimant. */
+export function enrollerOf(view: BoltView, hostname: string): BoltId | null {
+  const owner = ownerOf(view, hostname);
+  const away = claimantOf(view, hostname);
+  // For 0.7.0, which knows no stand-ins.
+  const isOld = (bolt: BoltId): boolean => reportOf(view, bolt)?.version?.startsWith(lastRelease) === true;
+  if (owner !== null || away === undefined || isOld(away) || isOld(view.server.id)) return owner?.bolt ?? null;
+  const named = view.list.counting("stand-ins").findLast(({ origin }) => origin === away)?.body;
+  const fit = view.list.members
+    .map(({ id }) => id)
+    .filter((id) => stateOf(view, id) === "active" && !isOld(id) && named?.accepted?.includes(id) !== false);
+  return fit.find((id) => id === named?.preferred) ?? fit[0] ?? null;
+}
+
 /** Whether one of these patterns shares a hostname with an active member other than `own`. */
 export function overlaps(view: BoltView, patterns: readonly string[], own: BoltId): boolean {
   return activeClaims(view).some(
@@ -86,11 +107,12 @@ export function wrongInRoute(view: BoltView, asked: string, route: RouteReport):
   );
   const wrong = differences(
     `the route of ${hostname}`,
-    { ...route, others: route.others.map(text), nearest },
+    { ...route, others: route.others.map(text), nearest, standIn: route.standIn?.bolt ?? null },
     {
       hostname,
       owner: owner?.bolt ?? null,
       ownerName: owner && nameOf(owner.bolt),
+      standIn: owner === null ? enrollerOf(view, hostname) : null,
       pattern: owner?.pattern ?? null,
       pin: pinned === undefined ? null : { bolt: pinned, name: nameOf(pinned), state: stateOf(view, pinned) },
       others: others.map(text),

@@ -1,4 +1,5 @@
 /** Puts the preview of a change of servers into words: a warning for each thing that it costs, with its remedy. */
+import { lastRelease } from "../../core/kernel/oldest-peer.ts";
 import { isEphemeralPattern, withoutTag } from "../../core/pattern/ephemeral.ts";
 import {
   endsMembership,
@@ -6,7 +7,6 @@ import {
   type ChangePreview,
   type PreviewedToken,
 } from "../../core/protocol/server-changes.ts";
-import { restPattern } from "../../core/roster/rest.ts";
 import { countText, namesText, shortId } from "./amount-text.ts";
 import { renewalCommand } from "./token-text.ts";
 
@@ -23,6 +23,7 @@ export const warningSubjects = [
   "unknown",
   "runs",
   "port",
+  "sync",
 ] as const;
 
 export interface ChangeWarning {
@@ -50,6 +51,7 @@ export function previewWarnings(preview: ChangePreview, accessTokens: readonly A
     ...policyWarnings(preview),
     ...accessTokenWarnings(accessTokens),
     ...runWarnings(preview),
+    ...syncWarnings(preview),
   ];
 }
 
@@ -75,7 +77,8 @@ function naming(
 }
 
 function ownerWarnings(preview: ChangePreview): ChangeWarning[] {
-  const { boltName, unowned } = preview;
+  const { change, boltName, unowned } = preview;
+  if (takesBoltOut(change) && !endsMembership(change)) return standInWarnings(preview);
   const { machines, groups, patterns } = unowned;
   const nobody = `${conditionOf(preview)}no bolt owns`;
   const remedy = ownerRemedy(preview);
@@ -103,23 +106,44 @@ function ownerWarnings(preview: ChangePreview): ChangeWarning[] {
   ];
 }
 
+/** A drain or a takeover costs names only if no bolt can stand in. */
+function standInWarnings({
+  change,
+  boltName,
+  unowned: { patterns, groups, machines },
+}: ChangePreview): ChangeWarning[] {
+  const away = `while ${boltName} is ${change === "drain" ? "drained" : "dead"}`;
+  const says = (named: string): string =>
+    `${away}, no bolt stands in for these hostnames, so new machines wait: ${named}`;
+  const next =
+    "a stand-in is an active bolt that policy.accept of the absent bolt allows, and neither of them may run " +
+    `${lastRelease}. Without one, enroll such machines after \`vigocli spanner bolt activate ${boltName}\``;
+  return naming("owners", [...patterns, ...groups, ...machines], says, next);
+}
+
+function syncWarnings({ boltName, waitingPrimaries }: ChangePreview): ChangeWarning[] {
+  return waitingPrimaries.map(({ name, isSure }) => ({
+    about: "sync",
+    says:
+      `${boltName} is the standby of ${name}${isSure ? ", which has" : ". If that has"} peers.sync: one${isSure ? ". So" : ","} ` +
+      `the writes of ${name} wait while ${boltName} is off, and commands and checks miss ${boltName}`,
+    next: `for as long as ${boltName} is off, set peers.sync to none in server.yaml of ${name}, and reload vigosrv there`,
+    names: [name],
+  }));
+}
+
 /** A server that enters a spanner does not know the patterns of the others. */
 function conditionOf({ change, boltName, isEntering }: ChangePreview): string {
   if (change === "none") return "";
-  if (change === "drain") return `while ${boltName} is drained, `;
   if (takesBoltOut(change)) return `without ${boltName}, `;
   return isEntering && change !== "init" ? "unless another bolt claims them, " : "with these patterns, ";
 }
 
-function ownerRemedy({ change, boltName, unowned }: ChangePreview): string {
-  // The names that the patterns of a drained or dead bolt match do not fall to the rest.
-  const keepsPatterns = takesBoltOut(change) && !endsMembership(change);
-  const canRestHelp = !keepsPatterns || unowned.patterns.includes(restPattern.text);
-  const rest = canRestHelp ? ", or with --take-rest" : "";
-  const claim = `\`vigocli spanner prepare\` with --patterns that also match them${rest}, and reload it`;
-  if (!takesBoltOut(change)) return `on the bolt that is to have these names, run ${claim}`;
-  if (endsMembership(change)) return `once ${boltName} is drained or gone, go to a bolt that stays, run ${claim}`;
-  return `if machines have to enroll before ${boltName} is back, go to another bolt, run ${claim}`;
+function ownerRemedy({ change, boltName }: ChangePreview): string {
+  const claim = "`vigocli spanner prepare` with --patterns that also match them, or with --take-rest, and reload it";
+  return endsMembership(change)
+    ? `once ${boltName} is drained or gone, go to a bolt that stays, run ${claim}`
+    : `on the bolt that is to have these names, run ${claim}`;
 }
 
 function machineWarnings({ change, boltName, strandedMachines: names }: ChangePreview): ChangeWarning[] {

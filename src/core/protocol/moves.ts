@@ -96,6 +96,8 @@ export interface RouteReport {
   readonly hostname: string;
   readonly owner: BoltId | null;
   readonly ownerName: string | null;
+  /** The bolt that enrolls the hostname while it has no owner. */
+  readonly standIn?: { readonly bolt: BoltId; readonly name: string };
   readonly pattern: string | null;
   /** The pin of the hostname; ignored while its bolt is not active. */
   readonly pin: PinStatus | null;

@@ -84,6 +84,8 @@ export interface ChangePreview {
   readonly versions: readonly number[];
   /** How many machines get the policy of the spanner that this server joins. */
   readonly switching: number;
+  /** The primaries whose writes wait while the bolt is off. For 0.7.0, which does not tell, that is not sure. */
+  readonly waitingPrimaries: readonly { readonly name: string; readonly isSure: boolean }[];
 }
 
 export interface PreviewAnswer {

@@ -36,10 +36,15 @@ export function isVacant(bolt: BoltId, world: Counting): boolean {
 }
 
 /** Whether the bolt is the standby of a primary with `sync: one`, whose writes wait for it. */
-export function holdsUpWrites(bolt: BoltId, { roster, self, copy }: Omit<Counting, "machines">): boolean {
+export function holdsUpWrites(bolt: BoltId, world: Omit<Counting, "machines">): boolean {
+  return waitingPrimaries(bolt, world).length > 0;
+}
+
+/** Those primaries. One that is no member any more writes nothing. */
+export function waitingPrimaries(bolt: BoltId, { roster, self, copy }: Omit<Counting, "machines">): BoltId[] {
   const { standbys, standIns } = roster.view();
-  return standbys.entries().some(([primary, standby]) => {
-    if (standby !== bolt) return false;
+  return [...standbys.keys()].filter((primary) => {
+    if (standbys.get(primary) !== bolt || roster.routing().stateOf(primary) === undefined) return false;
     if (primary === self) return copy?.sending?.isSynchronous === true;
     // For 0.7.0, which does not tell.
     return standIns.get(primary)?.isSynchronous === true || runsLastRelease(roster, primary);

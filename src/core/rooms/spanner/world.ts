@@ -1,4 +1,5 @@
 /** What the rooms of the spanner (membership, gossip, journal) may read, and what they show to all others. */
+import type { BoltId } from "../../kernel/id.ts";
 import type { FleetHead } from "../../protocol/fleet.ts";
 import type { MachinesView } from "../../protocol/machines.ts";
 import type { ShownRemoval } from "../../roster/shown-removal.ts";
@@ -14,6 +15,8 @@ export interface SpannerViews {
 export interface SpannerReadsAbove {
   /** A heartbeat announces the head of this bolt's fleet. */
   fleetHead(): FleetHead;
+  /** The bolt that a drain of this one names with `--to` is its stand-in, which a row tells the others. */
+  drainTarget(): BoltId | null;
   /** A bolt that leaves or is removed leaves machines behind, and the order has to say so. One without any may be vacant. */
   readonly machines: Pick<MachinesView, "leftBy" | "hasNone">;
   /** Machines that take only signed policies would refuse those of another spanner, so their bolt may not join one. */

@@ -5,13 +5,13 @@
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import { compareText, sorted } from "../../kernel/collections.ts";
 import { done, refused, type Outcome } from "../../kernel/refusal.ts";
-import type { Pattern } from "../../pattern/glob.ts";
 import { parseHostname, type Hostname } from "../../pattern/hostname.ts";
 import type { Entry } from "../../pattern/table.ts";
 import type { AdminAnswer } from "../../protocol/admin.ts";
 import type { PinReport, RouteReport } from "../../protocol/moves.ts";
 import type { UndoneReport } from "../../protocol/status.ts";
 import { nameIn, nameOf } from "../../roster/names.ts";
+import { whyNoStandIn } from "../../roster/no-stand-in.ts";
 import { restPattern } from "../../roster/rest.ts";
 import type { PatternOwner, Route, PinStatus, Routing } from "../../roster/routing.ts";
 import { rowText } from "../../roster/row-text.ts";
@@ -52,22 +52,44 @@ function explain(routing: Routing, hostname: Hostname): RouteReport {
   const owned = routing.route(hostname);
   const pin = routing.pin(hostname);
   const others = claims.filter((claim) => claim.owner.bolt !== owned?.owner.bolt);
+  const away = owned === undefined ? routing.claimant(hostname) : undefined;
+  const standIn = away && standInOf(routing, away.bolt);
   const nearest = owned === undefined ? routing.nearest(hostname, nearestShown) : [];
   return {
     hostname,
     owner: owned?.owner.bolt ?? null,
     ownerName: owned?.owner.name ?? null,
+    ...(standIn && { standIn }),
     pattern: owned?.pattern?.text ?? null,
     pin: pin ?? null,
-    because: reason(owned, pin, others.length),
+    because: away ? awayReason(routing, away) : reason(owned, pin, others.length),
     others: others.map((claim) => ({ ...shown(claim), why: whyNot(claim, owned) })),
     nearest: nearest.map(shown),
-    wouldChange: standbyChange(routing, hostname) ?? possibleChanges(routing, owned, others, hostname),
+    wouldChange: away
+      ? [afterActivation(away)]
+      : (standbyChange(routing, hostname) ?? possibleChanges(routing, owned, others, hostname)),
   };
 }
 
 function shown({ owner, pattern }: Entry<PatternOwner>): RouteReport["nearest"][number] {
   return { bolt: owner.bolt, name: owner.name, pattern: pattern.text };
+}
+
+function standInOf(routing: Routing, bolt: BoltId): RouteReport["standIn"] {
+  const standIn = routing.standInOf(bolt);
+  return standIn && { bolt: standIn, name: routing.input.byId.get(standIn)?.name ?? "" };
+}
+
+function awayReason(routing: Routing, away: PinStatus): string {
+  const standIn = standInOf(routing, away.bolt);
+  const belongs = `It belongs to ${away.name}, which is ${away.state}`;
+  return standIn === undefined
+    ? `${belongs}, and ${whyNoStandIn(routing, away)}. A new machine waits.`
+    : `${belongs}; its stand-in ${standIn.name} enrolls a new machine.`;
+}
+
+function afterActivation({ name }: PinStatus): string {
+  return `After \`vigocli spanner bolt activate ${name}\`, that bolt would own the hostname again.`;
 }
 
 function reason(owned: Route | undefined, pin: PinStatus | undefined, others: number): string {
@@ -82,9 +104,7 @@ function reason(owned: Route | undefined, pin: PinStatus | undefined, others: nu
 }
 
 function byPattern(owned: Route | undefined, others: number): string {
-  if (owned === undefined) {
-    return others === 0 ? "No pattern of an active bolt matches it." : "Only bolts that take no new envoys match it.";
-  }
+  if (owned === undefined) return "No pattern of an active bolt matches it.";
   if (owned.pattern === restPattern) {
     const oldest = others === 0 ? "" : " by the oldest claim of an active bolt";
     return `No pattern matches it, and ${owned.owner.name} takes the rest${oldest}.`;
@@ -119,39 +139,32 @@ function possibleChanges(
   hostname: Hostname,
 ): readonly string[] {
   if (owned === undefined) {
-    const rest = others.length === 0 ? " Or let one bolt take the rest, with spanner.take_rest." : "";
     return [
       `To give "${hostname}" an owner, add a matching pattern to spanner.patterns in one bolt's server.yaml. ` +
-        `The pattern must not overlap another bolt's.${rest}`,
+        "The pattern must not overlap another bolt's. Or let one bolt take the rest, with spanner.take_rest.",
     ];
   }
-  const next = others.find((claim) => claim.owner.state === "active");
-  const nextOwner = next === undefined ? "no bolt" : `${next.owner.name} (${claimText(next.pattern)})`;
-  const { name } = owned.owner;
-  if (owned.pattern === null) {
+  const { bolt, name } = owned.owner;
+  const next = routing.route(hostname, bolt);
+  const standIn = standInOf(routing, routing.claimant(hostname)?.bolt ?? bolt);
+  const enrolls =
+    standIn === undefined || standIn.bolt === bolt ? "" : `, and the stand-in ${standIn.name} would enroll it`;
+  const drained = `If you drained bolt ${name}, ${next === undefined ? `no bolt would own this hostname${enrolls}` : `${next.owner.name} would own this hostname`}.`;
+  if (owned.pattern === null)
     return [
-      `If you removed the pin (vigocli spanner unpin ${hostname}) or drained bolt ${name}, ` +
-        "the oldest matching claim would decide the owner.",
+      drained,
+      `If you removed the pin (vigocli spanner unpin ${hostname}), the oldest matching claim would decide the owner.`,
     ];
-  }
-  const drain = `If you drained bolt ${name}`;
-  if (owned.pattern === restPattern) {
-    return [
-      "Any bolt that claims a matching pattern would own this hostname.",
-      `${drain}, ${nextOwner} would own this hostname.`,
-    ];
-  }
-  const removal = `removed "${owned.pattern.text}" from its spanner.patterns`;
+  if (owned.pattern === restPattern)
+    return ["Any bolt that claims a matching pattern would own this hostname.", drained];
+  const removal = `If you removed "${owned.pattern.text}" from its spanner.patterns`;
   const taker = routing.claims(hostname).length === 1 ? routing.restTakers()[0] : undefined;
-  if (taker === undefined) return [`${drain} or ${removal}, ${nextOwner} would own this hostname.`];
+  if (taker !== undefined) return [drained, `${removal}, it would be part of the rest, which ${taker.name} takes.`];
+  const heir = others.find((claim) => claim.owner.state === "active");
   return [
-    `${drain}, no bolt would own this hostname.`,
-    `If you ${removal}, it would be part of the rest, which ${taker.name} takes.`,
+    drained,
+    `${removal}, ${heir === undefined ? "no bolt" : `${heir.owner.name} (pattern "${heir.pattern.text}")`} would own this hostname.`,
   ];
-}
-
-function claimText(pattern: Pattern): string {
-  return pattern === restPattern ? "the rest" : `pattern "${pattern.text}"`;
 }
 
 /** Acknowledged statements that a later row undid, in the order of the view. */

@@ -22,6 +22,10 @@ const routeSchema = z
     hostname: z.string(),
     owner: z.string().nullable(),
     ownerName: z.string().nullable(),
+    standIn: z
+      .object({ bolt: z.string(), name: z.string() })
+      .optional()
+      .describe("The bolt that enrolls the hostname while the one that claims it is drained or dead."),
     pattern: z.string().nullable(),
     pin: pinTargetSchema
       .nullable()

@@ -165,10 +165,11 @@ export function addRouteCommands(spanner: Command, host: CliHost): void {
   withExample(explain, "vigocli spanner route explain web-1.east.example.com");
   attachShow(explain, host, async (session, _options, [hostname = ""]) => {
     const { route } = await session.ask("route-explain", { hostname });
-    const { owner, ownerName } = route;
+    const { owner, ownerName, standIn } = route;
     const facts: HeadingLine[] = [
       ["hostname", route.hostname],
       ["owner", owner === null ? "nobody" : `${ownerName ?? "?"} (${shortId(owner)})`],
+      ...(standIn === undefined ? [] : [["stand-in", `${standIn.name} (${shortId(standIn.bolt)})`] as const]),
       ["pattern", route.pattern ?? "-"],
       ["pin", route.pin === null ? "-" : `${route.pin.name} (${stateText(route.pin.state)})`],
       ["because", route.because],

@@ -35,6 +35,7 @@ import {
 import { draftReturn, draftTakeover, onFenced, onReturnSettled } from "./declare-dead.ts";
 import { draftRecovery, onRecoverySettled } from "./recovery-key.ts";
 import { draftStandby, onStandbyNamed } from "./pairing.ts";
+import { draftStandIns } from "./stand-ins.ts";
 import { draftPromotion, onPromoted } from "./promote.ts";
 
 /** Starts the next order that passes its checks. Called after every input of the room. */
@@ -138,6 +139,10 @@ function draftOf(order: LogOrder, room: MembershipRoom, world: SpannerWorld): Ou
       return withHeader(draftPromotion(order, room, world), world);
     case "standby":
       return withHeader(isMember(world) ? done(draftStandby(world)) : refused(withdrawn), world);
+    case "stand-ins": {
+      const body = draftStandIns(world);
+      return withHeader(body === null ? refused(withdrawn) : done(body), world);
+    }
     case "vouch": {
       const { roster, self, incarnation, wallMs } = world;
       const draft = self === null || whyNoRow(world) !== null ? null : draftVouch(roster, self, incarnation, wallMs);
@@ -187,6 +192,7 @@ function settle(order: LogOrder, outcome: Outcome<SignedRow>, room: MembershipRo
     case "genesis":
       return outcome.ok ? onFounded(order, outcome.value, room, ctx) : ctx.refuse(order.call, outcome.refusal);
     case "standalone":
+    case "stand-ins":
     case "vouch":
       return;
     case "mint":

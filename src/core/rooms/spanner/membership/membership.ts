@@ -49,6 +49,7 @@ import { answerSignedRemoval, onSignedRemoval } from "./remove-signed.ts";
 import { endReading, onCopiedRows, readCopies } from "./copied-rows.ts";
 import { followPeers, whyNotStandalone } from "./pairing.ts";
 import { onPrimaryProbed, onPromote } from "./promote.ts";
+import { followStandIns } from "./stand-ins.ts";
 import { onVouchDue, planVouch } from "./vouching.ts";
 import { sumOf, type AwaitedBy, type SelfCheck } from "../../self-check.ts";
 
@@ -97,6 +98,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
     const register = (): void => {
       registerProfile(room, ctx);
       followPeers(room, ctx.world);
+      followStandIns(room, ctx.world);
     };
     return {
       ...adminHandlers(room, ctx),
@@ -147,7 +149,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
         service: register,
         revoked: register,
         jump: register,
-        linked: () => (ctx.world.config.mode === "standalone" ? register() : undefined),
+        linked: () => (ctx.world.config.mode === "standalone" ? register() : followStandIns(room, ctx.world)),
         "clock-trusted": () => revokeFutureInvites(room, ctx.world),
         append: (event) => onAppend(event, room, ctx),
         "journal-handed-on": (event) => queueLeave(event, room, ctx),
@@ -217,11 +219,12 @@ export class Membership implements Room<MembershipContinuations, MembershipState
     writeNext(this.#room, ctx);
   }
 
-  /** Publishes what a member says of itself: its patterns and its PROFILE, in a pair its standby, and any VOUCH. */
+  /** Publishes what a member says of itself: its patterns and its PROFILE, its standby and stand-ins, and any VOUCH. */
   #introduce(ctx: MembershipContext): void {
     claimConfigured(this.#room, ctx);
     registerProfile(this.#room, ctx);
     followPeers(this.#room, ctx.world);
+    followStandIns(this.#room, ctx.world);
     planVouch(this.#room.state, ctx);
   }
 }

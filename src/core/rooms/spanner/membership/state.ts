@@ -102,6 +102,7 @@ export type LogOrder =
   | { readonly type: "takeover"; readonly call: CallId; readonly target: BoltId }
   | { readonly type: "promote"; readonly call: CallId; readonly target: BoltId }
   | { readonly type: "standby" }
+  | { readonly type: "stand-ins" }
   | { readonly type: "vouch" }
   | { readonly type: "return"; readonly requester: Requester }
   | { readonly type: "pin"; readonly call: CallId; readonly hostname: Hostname; readonly bolt: BoltId | null }

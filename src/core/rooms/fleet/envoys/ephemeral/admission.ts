@@ -42,9 +42,9 @@ export function whyNoRoom(
 
 /**
  * The bolt that enrolls an ephemeral machine in place of one that claims its name and cannot (EP-102): this one, or any
- * that is linked. No other key can ask for that name, so nobody needs the claimant's records.
+ * that is linked. No other key can ask for that name, so unlike a stand-in it need not be the same for all bolts.
  */
-export function standInFor(key: FleetKey, world: World): BoltId | undefined {
+export function substituteFor(key: FleetKey, world: World): BoltId | undefined {
   const { roster, links, self } = world;
   const owner = roster.routing().route(key.hostname)?.owner.bolt;
   if (self === null || owner === self || (owner !== undefined && links.has(owner)) || !isEphemeral(key))

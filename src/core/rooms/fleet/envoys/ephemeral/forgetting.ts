@@ -192,7 +192,7 @@ function dueEnvoys(room: EnvoysRoom, world: FleetWorld): EnvoyId[] {
 }
 
 /**
- * A machine that misses the answer to its enrollment asks again, and another bolt may stand in then (EP-102). The
+ * A machine that misses the answer to its enrollment asks again, and a substitute may enroll it then (EP-102). The
  * enrollment that it never takes up would count a second time, and might outrank the one that it uses.
  */
 function hasEnrolledElsewhere(room: EnvoysRoom, record: EnvoyRecord, world: World): boolean {

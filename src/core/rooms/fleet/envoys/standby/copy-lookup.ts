@@ -38,9 +38,9 @@ export function needsCopiesForEnvoy(room: EnvoysRoom, envoy: EnvoyId, { receipt 
   return keepsCopies(world) && receipt !== null && room.served.get(envoy) === undefined;
 }
 
-/** The copies are asked about a hostname that this bolt owns: for its primary, or by a pin or pattern of its own. */
+/** The copies are asked about a hostname that this bolt gives out: for another bolt, or by a pin or pattern of its own. */
 export function needsCopiesForName(hostname: Hostname, world: World): boolean {
-  return keepsCopies(world) && world.roster.routing().route(hostname)?.owner.bolt === world.self;
+  return keepsCopies(world) && world.roster.routing().enrolling(hostname) === world.self;
 }
 
 /** Loads the records that the copies have of the key, and for an enrollment those of the hostname too. */

@@ -1,4 +1,4 @@
-name: a bolt stands in for a drained one
+name: a bolt substitutes for a drained one
 about: The drain does not wait for dead machines for ever, and a rebalance brings the new ones home.
 bolts: {count: 2, tier1: 5s, checkin: 10s, forget_after: 1m}
 settle: 1m

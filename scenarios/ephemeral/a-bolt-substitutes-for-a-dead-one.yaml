@@ -1,4 +1,4 @@
-name: a bolt stands in for a dead one
+name: a bolt substitutes for a dead one
 about: New machines enroll before and after the takeover. Those that died with their bolt are forgotten too.
 bolts: {count: 2, license_mode: aggregate, tier1: 5s, checkin: 10s, forget_after: 1m}
 settle: 4m
