@@ -1664,7 +1664,8 @@ export type Status = {
   readonly genesis: string | null;
   /** The first 32 hex digits of the roster digest; null without a roster. */ readonly digest: string | null;
   readonly rows: number;
-  readonly isolated: boolean;
+  /** No heartbeat of another bolt arrives, and not all of them are vacant. */ readonly isolated: boolean;
+  /** Every member is drained, leaving or declared dead. */ readonly noBoltTakesMachines?: true;
   /** Whether heartbeats arrive by multicast; null if off, or no peer. */ readonly multicastWorks: boolean | null;
   readonly bolts: ReadonlyArray<{
     readonly id: string;
@@ -1685,6 +1686,7 @@ export type Status = {
     };
     /** The machines for which its drain still waits; with 0 it can be switched off. Left out without a drain. */ readonly awaited?: number;
     /** It has no machine and takes none, so nothing waits for it. */ readonly isVacant?: true;
+    /** It is vacant or declared dead, so orders do without it. */ readonly isOutOfService?: true;
     /** The age of its newest heartbeat; null without one, 0 for this bolt. */ readonly ageMs: number | null;
     /** The age of the copy of its fleet; null without one, 0 for this bolt. */ readonly rowsAgeMs: number | null;
     readonly staleAfterMs: number;
@@ -1931,6 +1933,7 @@ export type Status = {
     readonly holds: number;
   };
   /** It serves without having compared removals with a peer. */ readonly removalsUnchecked?: boolean;
+  /** After its start it waits for peers, and serves no agent. */ readonly isCatchingUp?: true;
   /** After the restore of a backup, until it has caught up or an operator has dealt with the loss. */ readonly restored?: {
     /** When and from what. */ readonly notice: string;
     /** It has yet to catch up with its peers, or it has none. */ readonly state: "behind" | "alone";

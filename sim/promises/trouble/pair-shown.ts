@@ -63,8 +63,8 @@ function judgePair(look: Look, world: SimWorld): void {
   ];
   for (const [role, { name, bolt, state }] of partners) {
     const check = `${role} ${name}` as const;
-    const isLinked = status.bolts.some(({ id, linkUp }) => id === bolt && linkUp === true);
-    if (!isLinked && (bolt === null || !environment.isNewTo(server, bolt)))
+    const isMissed = !status.bolts.some(({ id, linkUp, isVacant }) => id === bolt && (linkUp === true || isVacant));
+    if (isMissed && (bolt === null || !environment.isNewTo(server, bolt)))
       expectCheck(look, check, `${name} cannot be reached`);
     const fellow =
       bolt === null || !environment.judgesAtRest("P10 a healthy pair is shown as healthy")

@@ -80,7 +80,8 @@ function judgeParts(look: Look, parts: readonly Part[], isComplete: boolean, too
   }
   if (!isAtRest || status.phase !== "member") return;
   const left = status.bolts.find(
-    ({ id, marks }) => !marks.includes("orphaned") && !parts.some(({ bolt }) => bolt === id),
+    (one) =>
+      !one.marks.includes("orphaned") && !(one.isVacant && !one.linkUp) && !parts.some(({ bolt }) => bolt === one.id),
   );
   look.expect(left === undefined, () => `leaves ${left?.name} out of an answer of all bolts`);
 }

@@ -9,7 +9,7 @@ import { diskFinding, diskTroubleFindings, type DiskCheckInputs } from "./disk-c
 import { duplicateAdvice, duplicateText } from "../wording/duplicate-text.ts";
 import { ok, type Finding } from "../status/finding.ts";
 import { timeAdvice, timeWarning } from "../wording/license-time.ts";
-import { spannerFindings, standaloneFindings } from "./spanner-checks.ts";
+import { serviceFindings, spannerFindings, standaloneFindings } from "./spanner-checks.ts";
 import type { StatusJson } from "../status/status-json.ts";
 import {
   baseLackText,
@@ -79,10 +79,11 @@ export function runChecks(status: StatusJson, inputs: CheckInputs): Finding[] {
     ...unconfirmedFindings(status),
     ...enrollmentFindings(status),
     ...unservedFindings(status),
-    ...removalFindings(status),
+    ...removalFindings(status, inputs),
     ...(status.lostDatabase === undefined ? [phaseFinding(status)] : []),
     ...nameFindings(status),
     ...(status.mode === "spanner" ? spannerFindings(status, inputs) : standaloneFindings(status, inputs)),
+    ...serviceFindings(status),
     ...releaseFindings(status, inputs),
     ...portFindings(status, inputs),
     ...pairFindings(status, inputs),

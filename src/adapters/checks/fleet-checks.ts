@@ -33,7 +33,7 @@ export function fleetFindings(status: StatusJson, inputs: FleetInputs): Finding[
 
 /** What the sums cannot vouch for: counts that nobody keeps current, and envoys that they leave out. */
 function caveatsText(status: StatusJson): string {
-  const bolts = servingBolts(status);
+  const bolts = servingBolts(status).filter(({ isVacant }) => !isVacant);
   const silent = bolts.filter((bolt) => bolt.marks.includes("stale"));
   const unheard = bolts.flatMap((bolt) => (bolt.ageMs === null ? bolt.name : []));
   const ofUnserved = sumOf(status.unserved ?? [], "envoys");

@@ -10,13 +10,13 @@ export function releaseFindings({ bolts, self }: StatusJson, { troubles }: Pick<
   const hasLastRelease = bolts.some(
     ({ version, marks }) => releaseOf(version) === lastRelease && !marks.includes("fenced"),
   );
-  return bolts.flatMap(({ id, name, version, marks, linkUp }): Finding[] => {
+  return bolts.flatMap(({ id, name, version, isOutOfService, linkUp }): Finding[] => {
     const about = { check: `release of ${name}`, bolt: id } as const;
     const isRefused = troubles?.get(id)?.isTooOld === true;
     // A version without numbers, as of a simulated bolt, says nothing.
     const wasTooOld = version !== null && /^\d/u.test(version) && isOlderVersion(version, lastRelease);
     if (id === self || !(isRefused || wasTooOld)) return [];
-    if (isRefused || (linkUp === false && !marks.includes("fenced"))) {
+    if (isRefused || (linkUp === false && !isOutOfService)) {
       const seen = wasTooOld
         ? `it was last seen with ${releaseOf(version)}, which gets no link`
         : "it is refused a link";
@@ -26,7 +26,7 @@ export function releaseFindings({ bolts, self }: StatusJson, { troubles }: Pick<
     // For 0.7.0, which multicasts its profile in place of a hint while such a member is on its roster.
     if (!hasLastRelease || linkUp === true || !/^0\.[56]\./u.test(version ?? "")) return [];
     const says =
-      `it is dead, and was last seen with ${releaseOf(version)}. For its sake, bolts of ${lastRelease} announce new ` +
+      `it is out of service, and was last seen with ${releaseOf(version)}. For its sake, bolts of ${lastRelease} announce new ` +
       "addresses in a form that this release does not read";
     const next = `upgrade the bolts of ${lastRelease}, or run vigocli spanner bolt remove ${name}`;
     return [{ ...about, result: "warning", title: `${name} is too old to return`, says, next }];

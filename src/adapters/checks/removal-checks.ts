@@ -3,13 +3,15 @@ import { keptNotice } from "../../core/protocol/restore.ts";
 import type { Finding } from "../status/finding.ts";
 import type { StatusJson } from "../status/status-json.ts";
 import { namesText } from "../wording/amount-text.ts";
+import type { SpannerInputs } from "./spanner-checks.ts";
 
 const boltsNamed = 3;
 
-export function removalFindings({ restored, removalsUnchecked, sharedHostnames, bolts }: StatusJson): Finding[] {
+export function removalFindings(status: StatusJson, { awaited }: Pick<SpannerInputs, "awaited">): Finding[] {
+  const { restored, isCatchingUp, removalsUnchecked, sharedHostnames, bolts } = status;
   return [
     ...(restored === undefined ? [] : [restoreFinding(restored)]),
-    ...(removalsUnchecked === true ? [unchecked(bolts)] : []),
+    ...(isCatchingUp ? [catchingUp(bolts, awaited)] : removalsUnchecked === true ? [unchecked(bolts)] : []),
     ...(sharedHostnames ? [shared(sharedHostnames)] : []),
   ];
 }
@@ -35,20 +37,32 @@ function restoreFinding({ notice, state }: NonNullable<StatusJson["restored"]>):
   return { ...warning, title: "Changes since the backup are lost", says, next };
 }
 
-/** A peer that has restarted too cannot vouch for the log, so the advice names the members that are still missing. */
+/** Every start has this wait, so it is no problem while a peer has not had the time to connect. */
+function catchingUp(bolts: StatusJson["bolts"], awaited: ReadonlySet<string> | undefined): Finding {
+  const says =
+    "this server does not serve its machines yet: after a start it waits to hear from the other bolts " +
+    "what it has missed. Meanwhile the machines keep their policy";
+  const result = bolts.some(({ id }) => awaited?.has(id)) ? "ok" : "warning";
+  return { check: "removals", result, title: "This server waits for the others", says, next: compareAdvice(bolts) };
+}
+
 function unchecked(bolts: StatusJson["bolts"]): Finding {
-  const away = bolts.flatMap(({ name, linkUp, marks }) =>
-    linkUp === false && !marks.includes("fenced") && !marks.includes("orphaned") ? name : [],
-  );
   const says =
     "no other bolt has confirmed since this server started that its log of removals is up to date, " +
     "so it may accept removed machines and revoked tokens";
-  const next =
-    away.length === 0
-      ? "wait until this server has compared its log with those of the other bolts"
-      : `start ${namesText(away.slice(0, boltsNamed), away.length)}, or repair the link. ` +
-        "If a bolt is permanently lost, remove it with vigocli spanner bolt remove BOLT";
-  return { check: "removals", result: "warning", title: "Removals may be missing", says, next };
+  return { check: "removals", result: "warning", title: "Removals may be missing", says, next: compareAdvice(bolts) };
+}
+
+/** A peer that has restarted too cannot vouch for the log, so the advice names the members that are still missing. */
+function compareAdvice(bolts: StatusJson["bolts"]): string {
+  const missing = bolts.flatMap(({ name, linkUp, isOutOfService, marks }) =>
+    linkUp === false && !isOutOfService && !marks.includes("orphaned") ? name : [],
+  );
+  if (missing.length === 0) return "wait until this server has compared its log with those of the other bolts";
+  return (
+    `start ${namesText(missing.slice(0, boltsNamed), missing.length)}, or repair the link. ` +
+    `If a bolt stays down, run vigocli spanner bolt drain ${missing.length === 1 ? missing[0] : "BOLT"} --dead`
+  );
 }
 
 function shared(hostnames: readonly string[]): Finding {

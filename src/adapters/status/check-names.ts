@@ -25,6 +25,7 @@ export const serverChecks = [
   "machine addresses",
   "phase",
   "isolation",
+  "service",
   "multicast",
   "roster",
   "clock",

@@ -11,6 +11,20 @@ export function isDead({ marks }: Pick<BoltJson, "marks">): boolean {
   return marks.includes("fenced") && marks.includes("stale");
 }
 
+/** The command that ends the drained and the dead state of a bolt. */
+export function activateCommand(name: string): string {
+  return `vigocli spanner bolt activate ${name}`;
+}
+
+/** The one command that helps with a silent bolt, as a sentence without its period. */
+export function silentBoltAdvice(status: StatusJson, { id, name, isOutOfService }: BoltJson): string {
+  if (isOutOfService) return `When it is back, run ${activateCommand(name)}`;
+  const standby = status.bolts.find((one) => one.id === status.standbys?.[id]);
+  return standby === undefined || standby.linkUp === false || standby.isOutOfService
+    ? `If it stays down, run vigocli spanner bolt drain ${name} --dead`
+    : `If it stays down, run vigocli server promote ${name} on ${standby.name}`;
+}
+
 /** The failure of a disk in words. */
 export function diskText(failure: NonNullable<StatusJson["storeFailed"]>): string {
   switch (failure) {

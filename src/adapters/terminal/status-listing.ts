@@ -3,7 +3,7 @@
  * spanner, and below them a table of the bolts. People look here first, so it says what to do about problems.
  */
 import { ageText, countText, shortId, skewText } from "../wording/amount-text.ts";
-import { boltState, type Counters } from "../status/bolt-state.ts";
+import { boltState, isAway, tellingMarks, type Counters } from "../status/bolt-state.ts";
 import type { Tone } from "./colors.ts";
 import type { Column, HeadingLine, Listing } from "./listing.ts";
 import { findingsOf } from "../checks/checks.ts";
@@ -140,10 +140,10 @@ const badMarks: ReadonlySet<BoltJson["marks"][number]> = new Set([
   "disk failed",
 ]);
 
-function toneOf({ marks }: BoltJson): Tone {
-  const others = marks.filter((mark) => mark !== "this bolt");
-  if (others.length === 0) return "good";
-  const isBad = others.some((mark) => badMarks.has(mark));
+function toneOf(bolt: BoltJson): Tone {
+  const marks = tellingMarks(bolt);
+  if (marks.length === 0) return "good";
+  const isBad = marks.some((mark) => badMarks.has(mark) && !(mark === "fenced" && bolt.isVacant));
   return isBad ? "bad" : "warning";
 }
 
@@ -172,7 +172,8 @@ function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] 
       "members",
       `listed below (${isWide ? `${countText(rows, "row")}, ` : ""}checksum of the list: ${digest})`,
     ]);
-  if (status.multicastWorks !== null && !isolated) lines.push(["multicast", multicastText(status)]);
+  const isAnyHeard = status.bolts.some((bolt) => bolt.id !== self && !isAway(bolt)) && !isolated;
+  if (status.multicastWorks !== null && isAnyHeard) lines.push(["multicast", multicastText(status)]);
   const dead = status.bolts.filter(isDead);
   const total = listedTotal(status);
   if (total.envoys > 0) lines.push(["envoys", totalText(total)]);
@@ -184,6 +185,8 @@ function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] 
         ["next", `to list the envoys that have not checked in since, run vigocli spanner bolt envoys ${of}`],
       );
   }
+  for (const { name: of } of status.bolts.filter(isAway))
+    lines.push(["vacant", `${of} has no machines and takes none, so nothing waits for it`]);
   if (status.moving !== undefined)
     lines.push(["moving", `${countText(status.moving, "envoy")} between two bolts, see vigocli envoys expected`]);
   if (openInvites > 0) lines.push(["invites", `${openInvites} open`]);

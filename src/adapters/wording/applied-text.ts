@@ -38,11 +38,14 @@ export function countedStateText(state: string, failed: number, isUnsure: boolea
 
 /** Whether a status has a bolt that is silent or gone, and whose machines are still listed. */
 export function hasUnserved(status: {
-  readonly bolts: readonly { readonly marks: readonly string[] }[];
+  readonly bolts: readonly { readonly marks: readonly string[]; readonly isVacant?: true }[];
   readonly unserved?: readonly unknown[];
 }): boolean {
   const { bolts, unserved = [] } = status;
-  return unserved.length > 0 || bolts.some(({ marks }) => marks.includes("stale") && marks.includes("link down"));
+  return (
+    unserved.length > 0 ||
+    bolts.some(({ marks, isVacant }) => !isVacant && marks.includes("stale") && marks.includes("link down"))
+  );
 }
 
 /** Null for `applied`, which needs no remark. */

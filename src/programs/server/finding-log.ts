@@ -74,7 +74,8 @@ export class FindingLog {
 /** Whether a problem may be missing from the findings only because the bolts that would show it are not heard. */
 function isOutOfSight({ check, bolt }: Finding, { bolts }: StatusJson, findings: readonly Finding[]): boolean {
   if (check === "multicast") return !findings.some((one) => one.check === check && one.says !== multicastUnknown);
-  const marks = bolts.find(({ id }) => id === bolt)?.marks ?? [];
+  const { marks, isVacant } = bolts.find(({ id }) => id === bolt) ?? {};
+  if (marks === undefined || (isVacant && check.startsWith("peer "))) return false;
   return /^(?:peer|disk of|clock of) /u.test(check) && (marks.includes("stale") || marks.includes("link down"));
 }
 

@@ -7,8 +7,9 @@ import { Age, amountOf } from "./parts.tsx";
 import { status } from "./shell.tsx";
 
 export function Basis({ status: { bolts, unserved = [] } }: { status: StatusJson }): JSX.Element {
-  const silent = bolts.filter(({ ageMs }) => ageMs === null);
-  const old = bolts.filter(({ ageMs, marks }) => ageMs !== null && marks.includes("stale"));
+  const needed = bolts.filter(({ isVacant }) => !isVacant);
+  const silent = needed.filter(({ ageMs }) => ageMs === null);
+  const old = needed.filter(({ ageMs, marks }) => ageMs !== null && marks.includes("stale"));
   return (
     <>
       {old.map(({ id, name, ageMs }) => (

@@ -2,7 +2,8 @@
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
 import { ageText, countText } from "../../adapters/wording/amount-text.ts";
-import { boltState } from "../../adapters/status/bolt-state.ts";
+import { boltState, type BoltState } from "../../adapters/status/bolt-state.ts";
+import type { SightingJson } from "../../adapters/status/status-json.ts";
 import type { VerbAnswer } from "../admin-api/verbs.ts";
 import { ask } from "./ask.ts";
 import { live } from "./live.ts";
@@ -89,11 +90,17 @@ function All({ of: { views } }: { of: Views }): JSX.Element {
   );
 }
 
+/** A sighting does not say whether its bolt is vacant, so the status of this bolt does. */
+function stateOf(seen: SightingJson): BoltState {
+  const isVacant = status.value.value?.bolts.some(({ id, isVacant }) => id === seen.id && isVacant);
+  return boltState(isVacant ? { ...seen, isVacant } : seen);
+}
+
 function Cell({ view, bolt }: { view: View; bolt: string }): JSX.Element {
   if (view.bolt === bolt) return <td class="self">self</td>;
   const seen = view.sight?.bolts.find(({ id }) => id === bolt);
   if (seen === undefined) return <td class="muted">–</td>;
-  const { shape } = boltState(seen);
+  const { shape } = stateOf(seen);
   if (shape === "good") return <td>{ageText(seen.ageMs)}</td>;
   // While no heartbeat comes, its age goes on growing between two checks.
   const isGrowing = seen.marks.includes("stale") || seen.marks.includes("stopping");
@@ -109,7 +116,7 @@ function Cell({ view, bolt }: { view: View; bolt: string }): JSX.Element {
 function Off({ of: { views, names } }: { of: Views }): JSX.Element {
   const pairs = views.flatMap(({ bolt, name, sight }) =>
     (sight?.bolts ?? []).flatMap((seen) => {
-      const { shape, words } = boltState(seen);
+      const { shape, words } = stateOf(seen);
       const isOff = seen.id !== bolt && shape !== "good" && shape !== "moves";
       return isOff
         ? [{ key: `${bolt} ${seen.id}`, by: name, of: names[seen.id] ?? seen.id.slice(0, 10), shape, words }]

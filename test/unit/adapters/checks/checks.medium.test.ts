@@ -9,6 +9,7 @@ import { pairFindings } from "../../../../src/adapters/checks/pair-checks.ts";
 import { PeerLinks } from "../../../../src/adapters/checks/peer-links.ts";
 import { spannerFindings } from "../../../../src/adapters/checks/spanner-checks.ts";
 import { problemsOf, type Finding } from "../../../../src/adapters/status/finding.ts";
+import { statusListing } from "../../../../src/adapters/terminal/status-listing.ts";
 import { allEnvoys } from "../../../../src/core/protocol/envoys.ts";
 import { noEnvoys } from "../../../../src/core/protocol/fleet.ts";
 import type { StatusReport } from "../../../../src/core/protocol/status.ts";
@@ -242,4 +243,52 @@ test.each([
   const large = boltReport({ counters: { ...noEnvoys, envoys: 1_000 } });
   expect(resultOf(status.bolts)).toMatchObject({ result: "warning", count: envoys.length });
   expect(resultOf([...status.bolts, large])).toMatchObject({ result: "ok", count: envoys.length });
+});
+
+function problems({ run }: Verdict, on: string): string[] {
+  return problemsOf(checksOf(run.bolt(on))).map(({ check, result }) => `${check}: ${result}`);
+}
+
+const [drained, off] = ["at: 30s, do: drain, on: b1, bolt: b2", "at: 50s, fault: crash, bolt: b2"];
+
+test.each([
+  ["drained, of two", "count: 2", "b2", [drained, off], []],
+  ["drained, of three", "count: 3", "b2, b3", [drained, off], []],
+  ["drained, at a restarted peer", "count: 2", "b2", [drained, off, "at: 70s, fault: restart, bolt: b1"], []],
+  ["declared dead", "count: 2", "b2", [off, "at: 90s, do: takeover, on: b1, bolt: b2"], ["bolt b2: warning"]],
+])("a vacant bolt that is off is no trouble: %s", (_, bolts, others, steps, expected) => {
+  const verdict = play(bolts, others, "at: 15s, do: publish, on: b1, says: one", ...steps);
+  expect(problems(verdict, "b1")).toEqual(expected);
+  const status = verdict.run.bolt("b1").status() ?? expect.unreachable();
+  const { heading = [], rows, columns } = statusListing(status);
+  expect(heading).toContainEqual(["vacant", "b2 has no machines and takes none, so nothing waits for it"]);
+  expect(heading.map(([label]) => label)).not.toContain("isolated");
+  const { tone } = columns.find(({ name }) => name === "STATUS") ?? expect.unreachable();
+  expect(rows.map((row) => tone?.(row))).not.toContain("bad");
+});
+
+test("a standby does not miss its primary after a switchover", () => {
+  const steps = ["at: 15s, do: publish, on: b1, says: one", "at: 40s, do: drain, on: b1, bolt: b1, to: b2"];
+  const verdict = play(pair, "b2", ...steps, "at: 80s, fault: crash, bolt: b1");
+  expect(problems(verdict, "b2")).toEqual(["role of b1: warning"]);
+});
+
+test("a silent bolt is reported with the one command that helps", () => {
+  const crash = "at: 50s, fault: crash, bolt: b1";
+  expect(found(play("count: 2", "b2", crash), "b2", "peer b1")?.next).toMatch(/spanner bolt drain b1 --dead$/u);
+  const paired = "count: 3, each: {b1: {peers: {standby: b2, sync: none}}}";
+  expect(found(play(paired, "b2, b3", crash), "b3", "peer b1")?.next).toMatch(/server promote b1 on b2$/u);
+  const agentsOff = 'at: 50s, fault: agent-crash, envoys: "*"';
+  const dead = play("count: 2", "b2", crash, agentsOff, "at: 90s, do: takeover, on: b2, bolt: b1");
+  for (const check of ["peer b1", "bolt b1"]) expect(found(dead, "b2", check)?.next).toContain("bolt activate b1");
+});
+
+test("a bolt that waits after its start does not say that it serves", () => {
+  const status = statusReport({ bolts: [boltReport({ linkUp: false })], isolated: true, isCatchingUp: true });
+  const saying = (awaited: string[]): string[] =>
+    problemsOf(runChecks(status, { awaited: new Set(awaited) })).flatMap(({ check, says }) =>
+      /does not serve/u.test(says) ? check : [],
+    );
+  expect(saying([])).toEqual(["isolation", "removals"]);
+  expect(saying([west])).toEqual([]);
 });

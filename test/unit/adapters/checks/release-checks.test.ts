@@ -33,7 +33,7 @@ test("RL-4 an old version in a profile hides no other cause, since that bolt may
 });
 
 test("RL-4 a bolt that was declared dead is called too old only when it is back and refused", () => {
-  const fenced: Seen = { linkUp: false, marks: ["link down", "fenced"], version: "0.6.0" };
+  const fenced: Seen = { linkUp: false, marks: ["link down", "fenced"], isOutOfService: true, version: "0.6.0" };
   expect(problems(fenced).map(({ check }) => check)).not.toContain(refused.check);
   expect(problems(fenced, "refused", { isTooOld: true })).toContainEqual(expect.objectContaining(refused));
 });
@@ -51,7 +51,7 @@ test.each([
   ["0.7.0+20270109000000.gb28d9f25", [{ result: "warning", next: expect.stringContaining("remove west-1") as string }]],
   ["0.8.0", []],
 ])("RL-4 a dead bolt of 0.6.0 beside one of %s gives %j", (version, expected) => {
-  const dead = boltReport({ linkUp: false, marks: ["link down", "fenced"], version: "0.6.0" });
+  const dead = boltReport({ linkUp: false, marks: ["link down", "fenced"], isOutOfService: true, version: "0.6.0" });
   const findings = runChecks(statusReport({ bolts: [dead, boltReport({ id: east, name: "east-1", version })] }), {});
   expect(problemsOf(findings).filter(({ check }) => check === refused.check)).toMatchObject(expected);
 });

@@ -101,9 +101,10 @@ test("PL-104 a restored bolt keeps an agent waiting for a peer, and warns while 
   takeOut(east, hostOf("web"));
   restoreDisk(east, image);
   expect(ask(9_000)).toBe("REMEMBERING");
-  expect(checksOf(east).includes("removals")).toBe(false);
+  const title = (): string | undefined => runChecks(east.status(), {}).find(({ check }) => check === "removals")?.title;
+  expect(title()).toBe("This server waits for the others");
   expect(ask(1_100)).toBe("same");
-  expect(checksOf(east).includes("removals")).toBe(true);
+  expect(title()).toBe("Removals may be missing");
   restoreDisk(east, image);
   expect(ask(100, () => harness.link())).toBe("ENVOY_REMOVED");
   expect(checksOf(east).includes("removals")).toBe(false);
