@@ -255,7 +255,10 @@ export function fileContent(generated: GeneratedScenario): z.input<typeof scenar
     steps: steps.toSorted((a, b) => a.atMs - b.atMs).map(({ atMs, event }) => ({ at: momentText(atMs), ...event })),
     // Without a spanner every order is rightly refused, and the run would pass without having tried anything.
     ...(!isSingle && { expect: [{ at: "19s", expect: { noted: members > 1 ? "joined" : "founded" } }] }),
-    exercise: ["repair", "list", "enroll", "publish", "push", "drain", "remove", "list", "doctor"],
+    exercise:
+      seed % 3 === 0
+        ? ["repair", "list", "away", "enroll", "publish", "push", "remove", "list", "doctor", "back", "list"]
+        : ["repair", "list", "enroll", "publish", "push", "drain", "remove", "list", "doctor"],
     ...(about === "pile-ups" && { pile_up: true }),
   };
 }

@@ -111,7 +111,18 @@ export const eventSchema = z.union([stepSchema, faultSchema]);
 export type ScenarioEvent = z.infer<typeof eventSchema>;
 export type WithoutMoment<Event> = Event extends unknown ? Omit<Event, "at"> : never;
 
-export const exerciseSteps = ["repair", "list", "enroll", "publish", "push", "drain", "remove", "doctor"] as const;
+export const exerciseSteps = [
+  "repair",
+  "list",
+  "enroll",
+  "publish",
+  "push",
+  "drain",
+  "away",
+  "back",
+  "remove",
+  "doctor",
+] as const;
 export type ExerciseStep = (typeof exerciseSteps)[number];
 
 export const scenarioSchema = z.strictObject({

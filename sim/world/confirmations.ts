@@ -30,10 +30,12 @@ export function unconfirmedBy(answer: AdminAnswer | { readonly type: "no process
 export function isOnSecondDisk(answer: AdminAnswer, by: SimProcess, all: readonly SimProcess[]): boolean {
   const view = by.bolt()?.roster.view();
   if (view === undefined || !waiting.has(answer.type)) return false;
+  const vacant = by.status()?.bolts.flatMap(({ id, isVacant }) => (isVacant ? id : [])) ?? [];
   const isAwaited = ({ id, config, disk }: SimProcess): boolean =>
     id !== by.id &&
     view.byId.get(id)?.standing.status === "member" &&
     !view.fenced.has(id) &&
+    !vacant.includes(id) &&
     config.policyAccept === null &&
     disk.saved().rows.length > 0;
   const isLeftBehind = answer.type === "published" && (answer.behind?.bolts.length ?? 0) > 0;

@@ -3,6 +3,7 @@
  * the result of each. Nothing is broken any more, so a refusal or a result that does not come breaks P11.
  */
 import type { z } from "zod";
+import type { BoltId } from "../../../src/core/kernel/id.ts";
 import { secondUs, micros } from "../../../src/core/kernel/time.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import { Spanner } from "../../promises/repaired/spanner.ts";
@@ -29,6 +30,8 @@ export class ExerciseFailed extends Error {
 export class Exercise {
   readonly run: ScenarioRun;
   readonly spanner: Spanner;
+  /** The bolt that is drained and off. */
+  away: SimProcess | null = null;
   readonly #stage: Stage;
   #turn: number;
 
@@ -49,6 +52,13 @@ export class Exercise {
     return this.inTurn(this.spanner.members)?.name ?? "";
   }
 
+  /** Whether one bolt is away, and no other is silent. Answers then have to be those of a whole spanner. */
+  isWhole(): boolean {
+    const present = [this.away, ...this.spanner.members].map((one) => one?.id);
+    const isPresent = ({ id }: { readonly id: BoltId }): boolean => present.includes(id);
+    return this.away !== null && this.spanner.members.every((one) => one.status()?.bolts.every(isPresent));
+  }
+
   /** Plays a step or fault, and waits until its requests are answered. */
   play(input: EventInput): ScenarioEvent {
     const { run } = this;
@@ -59,14 +69,15 @@ export class Exercise {
     return event;
   }
 
-  /** Plays a step that has to succeed. Returns its last answer. After BUSY it is repeated up to `retries` times. */
-  order(input: Extract<EventInput, { do: string }>, retries = 0): AdminAnswer | null {
+  /** Plays a step that has to succeed. Returns its last answer. An activation is repeated, as by vigocli. */
+  order(input: Extract<EventInput, { do: string }>, retries = 10): AdminAnswer | null {
     const { answers, model } = this.run;
     const id = `exercise-${model.history.events.length}`;
     const step = this.play({ ...input, id });
     const answer = model.history.requests.at(-1)?.answer ?? null;
+    if (this.run.unconfirmed.has(id) && this.isWhole()) throw new ExerciseFailed(`${input.do} misses a bolt`);
     if ("do" in step && answers.get(id) === successOf(step)) return answer;
-    if (answers.get(id) === "BUSY" && retries > 0) {
+    if (input.do === "drain-order" && answers.get(id) === "BOLT_CUT_OFF" && retries > 0) {
       this.wait(secondUs);
       return this.order(input, retries - 1);
     }

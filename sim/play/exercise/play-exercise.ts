@@ -3,7 +3,8 @@ import { countExcuses, warningWithoutCause } from "../../promises/repaired/stand
 import type { ExerciseStep } from "../../scenario/grammar.ts";
 import { Exercise, ExerciseFailed, type Stage } from "./exercise.ts";
 import { repairAll } from "./last-repairs.ts";
-import { drain, enroll, list, publish, push, remove } from "./tasks.ts";
+import { away, back, drain } from "./maintenance.ts";
+import { enroll, list, publish, push, remove } from "./tasks.ts";
 import type { Ending } from "../ending.ts";
 import { micros } from "../../../src/core/kernel/time.ts";
 
@@ -14,6 +15,8 @@ const tasks: Record<ExerciseStep, (exercise: Exercise) => void> = {
   publish,
   push,
   drain,
+  away,
+  back,
   remove,
   doctor: (exercise) => {
     exercise.await(() => warningWithoutCause(exercise.spanner));
@@ -39,7 +42,8 @@ export function playExercise(stage: Stage, steps: readonly ExerciseStep[], state
     return [`the exercise was skipped: ${isSettled ? "no member of a spanner runs" : "the spanner has not recovered"}`];
   const warnings: string[] = [];
   for (const step of steps) {
-    const lacksMachines = ["push", "drain", "remove"].includes(step) && exercise.spanner.machines().length === 0;
+    const lacksMachines =
+      ["push", "drain", "away", "remove"].includes(step) && exercise.spanner.machines().length === 0;
     const played = scene.history.events.length;
     try {
       tasks[step](exercise);
@@ -49,8 +53,8 @@ export function playExercise(stage: Stage, steps: readonly ExerciseStep[], state
       break;
     }
     if (lacksMachines) warnings.push(`in the exercise, ${step} met no machine; put enroll before it`);
-    else if (step === "drain" && scene.history.events.length === played)
-      warnings.push("in the exercise, drain was skipped: no machine can move to another bolt");
+    else if (["drain", "away"].includes(step) && scene.history.events.length === played)
+      warnings.push(`in the exercise, ${step} was skipped: no machine can move to another bolt`);
   }
   return warnings;
 }

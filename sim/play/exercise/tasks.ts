@@ -9,7 +9,6 @@ import { fingerprintFor } from "../../promises/policy/catalog-twin.ts";
 
 /** Of a large spanner, so many members are asked for their lists. */
 const askedMax = 5;
-const busyRetries = 3;
 
 export function list(exercise: Exercise): void {
   const { spanner } = exercise;
@@ -28,20 +27,21 @@ function rowsAt(exercise: Exercise, server: SimProcess, source: "local" | "fanou
   for (let cursor: string | null = null; ;) {
     const answer = exercise.ask(server, { ...firstPageRequest(source), cursor });
     if (answer.type !== "envoys") throw new ExerciseFailed(`${server.name} gives no list of its machines`);
+    if (!answer.complete && exercise.isWhole()) throw new ExerciseFailed(`${server.name} gives an incomplete list`);
     rows.push(...answer.envoys);
     if (answer.next === null) return rows;
     cursor = answer.next;
   }
 }
 
-/** The scenario may have given the bolts any patterns, so the hostname is pinned. */
+/** The scenario may have given the bolts any patterns, so the hostname is pinned: to the bolt that is away, if one is. */
 export function enroll(exercise: Exercise): void {
   const { spanner } = exercise;
   const { envoys } = spanner.scene.world;
   const hostname = `new${envoys.length}.exercise.test`;
   const on = exercise.anyMember();
   if (spanner.members.every(({ config }) => config.mode === "spanner"))
-    exercise.order({ do: "pin", on, hostname, to: exercise.anyMember() });
+    exercise.order({ do: "pin", on, hostname, to: exercise.away?.name ?? exercise.anyMember() });
   exercise.awaitEqualRosters();
   exercise.order({ do: "enroll", on, hostname });
   awaitEach(exercise, envoys.slice(-1), "is not served", (envoy) => spanner.serverOf(envoy) !== undefined);
@@ -83,44 +83,15 @@ export function push(exercise: Exercise): void {
   });
 }
 
-/** As for maintenance: the machines leave a bolt, which is then activated, and those that belong there return. */
-export function drain(exercise: Exercise): void {
-  const { spanner } = exercise;
-  const machinesOf = (server: SimProcess): SimEnvoy[] =>
-    spanner.machines().filter((one) => spanner.serverOf(one) === server);
-  const server = exercise.inTurn(spanner.members.filter((one) => machinesOf(one).length > 0));
-  // `policy.accept` keeps machines from moving.
-  const canMove = spanner.members.length > 1 && spanner.members.every(({ config }) => config.policyAccept === null);
-  if (!spanner.scene.judges("P11 a drain", canMove) || server === undefined) return;
-  const { name: bolt } = server;
-  const machines = machinesOf(server);
-  exercise.order({ do: "drain", on: exercise.anyMember(), bolt });
-  awaitEach(exercise, machines, `does not leave ${bolt}`, (envoy) => (spanner.serverOf(envoy) ?? server) !== server);
-  exercise.order({ do: "drain-order", on: exercise.anyMember(), bolt, order: "activate" });
-  // The bolt answers before it has stored its new profile, so the rosters may be equal and still show the drain.
-  exercise.await(() => {
-    const unaware = spanner.members.find((one) => showsDrain(one, server));
-    return unaware === undefined ? null : `${unaware.name} does not hear that ${bolt} is active`;
-  });
-  exercise.awaitEqualRosters();
-  exercise.order({ do: "rebalance", on: exercise.anyMember() });
-}
-
-function showsDrain(at: SimProcess, drained: SimProcess): boolean {
-  const shown = at.status()?.bolts.find(({ id }) => id === drained.id);
-  return shown?.marks.some((mark) => mark.startsWith("drain")) === true;
-}
-
 export function remove(exercise: Exercise, envoy = exercise.inTurn(exercise.spanner.machines())): void {
   const { spanner } = exercise;
   if (envoy === undefined) return;
-  // The rebalance after the drain may be handing this machine over just now.
-  exercise.order({ do: "take-out", on: exercise.anyMember(), envoy: envoy.id }, busyRetries);
+  exercise.order({ do: "take-out", on: exercise.anyMember(), envoy: envoy.id });
   spanner.removed.add(envoy);
   awaitEach(exercise, [envoy], "is not told of its removal", ({ saved }) => saved?.isRemoved === true);
 }
 
-function awaitEach(
+export function awaitEach(
   exercise: Exercise,
   machines: readonly SimEnvoy[],
   fault: string,

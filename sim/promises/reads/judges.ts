@@ -115,10 +115,15 @@ function membersOf(server: SimProcess): Reading["members"] {
   return status?.phase === "member" ? status.bolts.map(({ id }) => id) : [];
 }
 
+function vacantAt(server: SimProcess): Reading["vacant"] {
+  return server.status()?.bolts.flatMap(({ id, isVacant }) => (isVacant ? id : [])) ?? [];
+}
+
 /** Notes how things stand before a question. Returns the function that makes a reading of the answer. */
 function beginReading({ world }: Scene, server: SimProcess, request: AdminRequest): (answer: AdminAnswer) => Reading {
   const fromUs = world.loop.nowUs;
   const before = membersOf(server);
+  const vacant = vacantAt(server);
   const served = server.servedPolicy();
   const hadRollout = server.status()?.rollout !== undefined;
   const down = world.processes.filter((one) => !one.isUp()).map((one) => ({ one, epoch: one.epoch() }));
@@ -142,6 +147,7 @@ function beginReading({ world }: Scene, server: SimProcess, request: AdminReques
       fromUs,
       toUs: world.loop.nowUs,
       members,
+      vacant: [...vacant, ...vacantAt(server)],
       silent,
       downSinceUs,
       areAllThere,

@@ -16,6 +16,8 @@ export interface Reading<Request = AdminRequest, Answer = AdminAnswer> extends S
   readonly answer: Answer;
   /** The bolts that the server's status had both before the question and after the answer; none if it is no member. */
   readonly members: readonly BoltId[];
+  /** Those of them that its status called vacant, before or after. P10 judges whether that is true. */
+  readonly vacant: readonly BoltId[];
   /** The servers that were down all that time. */
   readonly silent: readonly BoltId[];
   /** Since when the servers that were down at the question have surely been so. */

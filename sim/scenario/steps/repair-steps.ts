@@ -61,8 +61,8 @@ export function repairMember(server: SimProcess, status: StatusReport, activates
   for (const { id: bolt, marks } of status.bolts) {
     const other = simulator.world.byId(bolt);
     if (other === server) {
-      if (marks.includes("fenced")) ask({ type: "return", bolt, dryRun: false });
-      if (marks.includes("draining") && activates) ask(activation(bolt));
+      if (marks.includes("fenced")) bringIntoService(server, { type: "return", bolt, dryRun: false }, simulator);
+      if (marks.includes("draining") && activates) bringIntoService(server, activation(bolt), simulator);
     } else if (other?.isUp() !== true || isOfAnotherSpanner(other, status)) {
       if (!marks.includes("fenced")) declareDead(server, bolt, simulator);
     } else if (marks.includes("link down")) {
@@ -73,6 +73,15 @@ export function repairMember(server: SimProcess, status: StatusReport, activates
   if (sending?.problem?.code === "COPY_DIVERGED") ask({ type: "peer-reseed", dryRun: false });
   const isAway = sending?.isLinked === false || sending?.problem?.code === "COPY_REFUSED";
   if (sending?.isSynchronous === true && isAway) simulator.reload(server.name, undefined, { sync: "none" });
+}
+
+/** Repeats the order until the bolt has caught up, or the silent bolts have been declared dead. */
+function bringIntoService(server: SimProcess, request: AdminRequest, simulator: Simulator, pauseUs = 250_000): void {
+  simulator.ask(server.name, undefined, request, (answer) => {
+    const isEarly = answer.type === "refused" && answer.refusal.code === "BOLT_CUT_OFF";
+    if (isEarly && pauseUs < 4 * simulator.world.calm.heartbeatUs)
+      simulator.after(pauseUs, () => bringIntoService(server, request, simulator, 2 * pauseUs));
+  });
 }
 
 /** A joiner that never got its answer may have founded a spanner since, and may even have left that. */

@@ -133,7 +133,11 @@ export const sourceSchema = z
     ageMs: z.number().nullable().describe("How old the rows are; null if there are none."),
     stand: z.object({ incarnation: z.number(), version: z.number() }).nullable().describe("The version of the rows."),
     why: z.string().nullable().describe("Why the rows are not live, if the bolt was asked."),
-    isFinal: z.boolean().exactOptional().describe("The last known rows of a former member, which is never asked."),
+    isFinal: z.boolean().exactOptional().describe("Nobody has newer rows: it is a former member, or vacant."),
+    isVacant: z
+      .literal(true)
+      .exactOptional()
+      .describe("It is drained or dead and has no machine, so it is not missed."),
     hasOlderFacts: z.boolean().exactOptional().describe("In an answer about facts: these may be older than the rows."),
   })
   .meta({ id: "Source", description: "Where the rows of one bolt in an answer come from." });

@@ -126,10 +126,10 @@ function reachabilityTone({ reachability }: EnvoyJson): Tone | undefined {
   return reachability === "offline" ? "bad" : undefined;
 }
 
-/** One line for each bolt whose rows are not live. */
+/** One line for each bolt whose rows are not live. A vacant one has none. */
 export function sourceLines(bolts: readonly SourceJson[], what = "envoys"): readonly HeadingLine[] {
   return bolts
-    .filter(({ source }) => source !== "live")
+    .filter(({ source, isVacant }) => source !== "live" && !isVacant)
     .map((bolt) => ({ ...bolt, name: bolt.isFinal === true ? formerText(bolt.name) : `server ${bolt.name}` }))
     .map((bolt) => [bolt.source, sourceText(bolt, what)]);
 }

@@ -104,8 +104,9 @@ export interface EnvoySource {
   readonly version: FleetVersion | null;
   /** The reason why it is not live although the bolt was called; null otherwise. */
   readonly why: string | null;
-  /** Set for the last fleet of a former member. Nobody has a newer one, so its age makes no answer incomplete. */
+  /** Set for a former member, and with `isVacant`. Nobody has newer rows, so this part makes no answer incomplete. */
   readonly isFinal?: boolean;
+  readonly isVacant?: true;
   /** Set in an answer about facts while those of a copy have not caught up with its rows, so `ageMs` is not their age. */
   readonly hasOlderFacts?: boolean;
 }

@@ -309,6 +309,8 @@ export type PolicyAnswer =
   | ({
       readonly type: "published";
       readonly unconfirmed?: Unconfirmed;
+      /** Set while only this disk has the version, because all other bolts are vacant: their names. */
+      readonly notAt?: readonly string[];
       readonly version: number;
       readonly row: RowId | null;
       readonly tree: string;
@@ -398,6 +400,8 @@ export type PolicyAnswer =
         readonly fetching?: FilesProgress;
         readonly missing: string | null;
       }[];
+      /** The names of the vacant bolts that did not answer; left out without any. */
+      readonly vacant?: readonly string[];
       readonly complete: boolean;
     };
 

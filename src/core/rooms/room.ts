@@ -96,3 +96,11 @@ export interface Room<Own extends Continuations, State> {
   selfCheck?(awaited: AwaitedBy<Own>, world: never): SelfCheck<State>;
   image(): State;
 }
+
+/** The request of an operator or a peer. */
+export interface Asked {
+  readonly call: CallId;
+  readonly from: PeerCaller | { readonly type: "admin"; readonly user: string };
+  readonly request: { readonly admin: AdminRequest } | { readonly peer: PeerRequest };
+  readonly timeout: Micros;
+}

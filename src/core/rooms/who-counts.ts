@@ -8,7 +8,7 @@
  *   vacant                      no               do without it       do without it              misses it
  *
  * A member that others miss in their orders is "in service". Every member is asked while it is linked, whatever it counts
- * for. Since nobody waits for a bolt that is out of service, it must not act on what it knew (vouching.ts).
+ * for. Since nobody waits for a bolt that is out of service, it must not act on what it knew (second-opinion.ts).
  */
 import type { BoltId } from "../kernel/id.ts";
 import type { MachinesView } from "../protocol/machines.ts";
@@ -16,7 +16,7 @@ import { runsLastRelease } from "../roster/releases.ts";
 import { isLost } from "../roster/view.ts";
 import type { PlainWorld } from "./context.ts";
 
-export interface Counting extends Pick<PlainWorld, "roster" | "self" | "copy"> {
+export interface Counting extends Pick<PlainWorld, "roster" | "self" | "links" | "copy"> {
   readonly machines: Pick<MachinesView, "hasNone">;
 }
 
@@ -30,18 +30,17 @@ export function takesMachines(bolt: BoltId, { roster }: Pick<Counting, "roster">
  * outlasts a restart. Links do not matter: that of a bolt which has lost power stays up for a while.
  */
 export function isVacant(bolt: BoltId, world: Counting): boolean {
-  const state = world.roster.routing().stateOf(bolt);
-  if (bolt === world.self || (state !== "draining" && state !== "fenced")) return false;
+  if (bolt === world.self || !isDrainedOrDead(bolt, world.roster)) return false;
   return !holdsUpWrites(bolt, world) && world.machines.hasNone(bolt);
 }
 
 /** Whether the bolt is the standby of a primary with `sync: one`, whose writes wait for it. */
-export function holdsUpWrites(bolt: BoltId, world: Omit<Counting, "machines">): boolean {
+export function holdsUpWrites(bolt: BoltId, world: Omit<Counting, "machines" | "links">): boolean {
   return waitingPrimaries(bolt, world).length > 0;
 }
 
 /** Those primaries. One that is no member any more writes nothing. */
-export function waitingPrimaries(bolt: BoltId, { roster, self, copy }: Omit<Counting, "machines">): BoltId[] {
+export function waitingPrimaries(bolt: BoltId, { roster, self, copy }: Omit<Counting, "machines" | "links">): BoltId[] {
   const { standbys, standIns } = roster.view();
   return [...standbys.keys()].filter((primary) => {
     if (standbys.get(primary) !== bolt || roster.routing().stateOf(primary) === undefined) return false;
@@ -56,7 +55,28 @@ export function isInService(bolt: BoltId, world: Counting): boolean {
   return !isLost(world.roster.view(), bolt) && !isVacant(bolt, world);
 }
 
+/** Whether the bolt is vacant and has no stream to this one, so that it is not even asked. */
+export function isAwayAndVacant(bolt: BoltId, world: Counting): boolean {
+  return !world.links.has(bolt) && isVacant(bolt, world);
+}
+
+/** Whether the others may have gone on without this bolt, because it is drained or dead. */
+export function mayBeForgotten({ roster, self }: Pick<Counting, "roster" | "self">): boolean {
+  return self !== null && isDrainedOrDead(self, roster);
+}
+
+function isDrainedOrDead(bolt: BoltId, roster: Counting["roster"]): boolean {
+  const state = roster.routing().stateOf(bolt);
+  return state === "draining" || state === "fenced";
+}
+
+/** The other members that are not declared dead. The disk of one that is may be wiped at any time. */
+export function livingPeers({ roster, self }: Pick<Counting, "roster" | "self">): readonly BoltId[] {
+  const view = roster.view();
+  return view.members.flatMap(({ id }) => (id === self || isLost(view, id) ? [] : id));
+}
+
 /** The other members that are in service. */
 export function peersInService(world: Counting): readonly BoltId[] {
-  return world.roster.view().members.flatMap(({ id }) => (id !== world.self && isInService(id, world) ? id : []));
+  return livingPeers(world).filter((bolt) => !isVacant(bolt, world));
 }

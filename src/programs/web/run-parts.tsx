@@ -13,7 +13,7 @@ const namedMax = 5;
 
 /** Names the bolts whose part of an answer is not whole, and the runs that no bolt has. */
 export function Lacking({ bolts, gaps }: Pick<VerbAnswer<"runs">, "bolts" | "gaps">): JSX.Element {
-  const lacking = bolts.filter(({ why }) => why !== null);
+  const lacking = bolts.filter(({ why, isVacant }) => why !== null && !isVacant);
   return (
     <>
       {lacking.slice(0, namedMax).map(({ bolt, name, source, why }) => (

@@ -146,8 +146,8 @@ export const commandErrors = {
   ],
   BOLT_CUT_OFF: [
     "conflict",
-    "A bolt takes no skip and no staged publish while half of the machines or more are at bolts that it cannot reach.",
-    "wait for those bolts, or declare them dead; or add --despite BOLT_CUT_OFF",
+    "The bolt reaches too few others: for a skip or a staged publish, those with most machines; while it is drained or dead, any that is in service.",
+    "wait for those bolts, or declare them dead; a skip or a staged publish also takes --despite BOLT_CUT_OFF",
   ],
   VERSION_FAILING: [
     "failed",

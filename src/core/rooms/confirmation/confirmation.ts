@@ -19,8 +19,11 @@ import type { CallOutcome, World } from "../context.ts";
 import { isMemberKey, keepersOf } from "../spanner/keepers.ts";
 import type { Handlers, Room } from "../room.ts";
 import type { PolicyEvent } from "../policy/events.ts";
+import type { PolicyWorld } from "../policy/world.ts";
+import { isInService, livingPeers } from "../who-counts.ts";
 import { answerWith, notAtStandby } from "./answers.ts";
 import { callTimeout, nextRound, pauseAfter, takePartAsked, takeReply } from "./rounds.ts";
+import { askForRows, awaitsOpinion, onOpinions, type OpinionSources, type SecondOpinion } from "./second-opinion.ts";
 import type {
   Asked,
   ConfirmationContext,
@@ -43,9 +46,11 @@ export const confirmationCallsMax = 8_192;
 
 export class Confirmation implements Room<ConfirmationContinuations, ConfirmationState> {
   readonly #state: ConfirmationState;
+  readonly #sources: OpinionSources;
 
-  constructor(state: ConfirmationState) {
+  constructor(state: ConfirmationState, sources: OpinionSources) {
     this.#state = clonePlain(state);
+    this.#sources = sources;
   }
 
   handlers(ctx: ConfirmationContext): Handlers<ConfirmationContinuations, PolicyEvent> {
@@ -62,6 +67,8 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
         for (const wait of waits.values()) this.#end(wait, ctx);
       },
       replied: { asked: (question, outcome) => this.#onReply(question, outcome, ctx) },
+      followUp: { "second-opinion": (_, call, reply, round) => askForRows(call, reply, round, ctx) },
+      gathered: { "second-opinion": (asked, _, replies) => onOpinions(asked, replies, this.#sources, ctx) },
       events: {
         merged: ({ rows }) => (rows.some(({ message }) => message.body.kind === "admit") ? awaitLinks() : undefined),
         "carried-out": (order) => this.#begin(order, ctx),
@@ -73,6 +80,11 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
         },
       },
     };
+  }
+
+  /** Whether this room has taken the request, because it needs a second opinion. */
+  holds(about: SecondOpinion["about"], ctx: ConfirmationContext): boolean {
+    return awaitsOpinion(about, this.#sources, ctx);
   }
 
   /** Whether a publish waits for another bolt to fetch it. */
@@ -177,11 +189,11 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
     else this.#ask(wait, bolt, asked, ctx);
   }
 
-  #mayAnswer(bolt: BoltId, { links, now, roster }: World): boolean {
-    return links.has(bolt) || (toMs(now) < this.#state.dialingUntilMs && !roster.view().fenced.has(bolt));
+  #mayAnswer(bolt: BoltId, world: PolicyWorld): boolean {
+    return world.links.has(bolt) || (toMs(world.now) < this.#state.dialingUntilMs && isInService(bolt, world));
   }
 
-  #isGivenUp(wait: Wait, bolt: BoltId, { setback }: Asked, world: World): boolean {
+  #isGivenUp(wait: Wait, bolt: BoltId, { setback }: Asked, world: PolicyWorld): boolean {
     if (toMs(world.now) >= wait.untilMs) return true;
     if (wait.isForStandby || isFarewell(wait, world)) return false;
     return setback?.isFinal === true || !this.#mayAnswer(bolt, world);
@@ -223,18 +235,19 @@ function respond(order: CarriedOut, lacking: Wait["lacking"], ctx: ConfirmationC
 
 /**
  * The other members that can take an order. The standby and the other keepers come first, because they are asked for
- * what this bolt had once it is gone. The disk of a bolt that is declared dead may be wiped at any time.
+ * what this bolt had once it is gone.
  */
 function membersFor({ answer, needs }: CarriedOut, world: World): readonly BoltId[] {
   const { self, roster } = world;
-  const { members, standbys, byId, fenced } = roster.view();
+  const { members, standbys, byId } = roster.view();
   if (self === null || members.length === 0) return [];
   const tooOld = answer.type === "published" ? (answer.behind?.bolts ?? []) : [];
   const all = new Set([standbys.get(self) ?? self, ...keepersOf(self, world), ...members.map(({ id }) => id)]);
-  if (needs === "one") for (const bolt of fenced.keys()) all.delete(bolt);
+  const able = needs === "one" ? new Set(livingPeers(world)) : all;
   // The successor of a bolt that leaves has not joined yet.
   return [...all].filter(
-    (bolt) => bolt !== self && bolt !== successorOf(self, byId) && !tooOld.includes(nameOf(world, bolt)),
+    (bolt) =>
+      able.has(bolt) && bolt !== self && bolt !== successorOf(self, byId) && !tooOld.includes(nameOf(world, bolt)),
   );
 }
 

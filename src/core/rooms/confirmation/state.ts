@@ -7,6 +7,7 @@ import type { PeerRequest } from "../../protocol/peer.ts";
 import type { CarriedOut } from "../confirming.ts";
 import type { CallId } from "../context.ts";
 import type { PolicyRoomContext } from "../policy/world.ts";
+import type { SecondOpinion } from "./second-opinion.ts";
 
 /** Why the last round has not shown that a member has the order. */
 export interface Setback extends Pick<Unheard, "why" | "detail"> {
@@ -64,6 +65,7 @@ export interface Question {
 
 export interface ConfirmationContinuations {
   readonly call: Question;
+  readonly gather: SecondOpinion;
 }
 
 export type ConfirmationContext = PolicyRoomContext<ConfirmationContinuations>;

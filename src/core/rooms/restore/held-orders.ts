@@ -7,7 +7,8 @@ import type { Refusal } from "../../kernel/refusal.ts";
 import { after, micros, ofMs, type Micros } from "../../kernel/time.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
-import type { Asked, RestoreContext, RestoreState } from "./state.ts";
+import type { Asked } from "../room.ts";
+import type { RestoreContext, RestoreState } from "./state.ts";
 
 const heldFor = ofMs(5_000);
 const heldMax = 64;

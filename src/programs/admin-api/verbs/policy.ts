@@ -232,6 +232,9 @@ export const publishedSchema = answer("published", {
     .number()
     .exactOptional()
     .describe("Machines that have not checked in at this server since its start, and would keep a later version."),
+  notAt: strings
+    .exactOptional()
+    .describe("Set while only this server has the version: the others, which are all vacant."),
   dryRun: z.boolean(),
   warnings: strings.exactOptional().describe("What may be a mistake in the files, each with its place."),
   on: machineDryRunSchema.exactOptional().describe("Only in a dry run that names a machine."),
@@ -555,6 +558,7 @@ export const policyVerbs = {
           fetching: fetchingSchema.exactOptional(),
         }),
       ),
+      vacant: strings.exactOptional().describe("The bolts that are off and not missed; left out without any."),
       complete: z.boolean(),
     }),
     request: () => ({ type: "config-status" }),

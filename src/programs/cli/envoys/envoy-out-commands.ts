@@ -1,6 +1,6 @@
 /** `envoys remove` and `envoys replace`: remove a machine from the fleet, or only its key to let another one in. */
 import type { Command } from "commander";
-import { shortId } from "../../../adapters/wording/amount-text.ts";
+import { ageText, shortId } from "../../../adapters/wording/amount-text.ts";
 import type { TakeOutKind } from "../../../core/fleet-model/record.ts";
 import { asMutation, attach, attachMutation, showOutcome, withExample, type DryRunFields } from "../actions.ts";
 import type { CliHost } from "../host.ts";
@@ -11,6 +11,7 @@ import {
   type RemovalOptions,
   type RemovalsJson,
 } from "./remove-matching.ts";
+import { askStatus } from "../members/status.ts";
 import { badUsage, type Answer, type Session } from "../session.ts";
 import { envoyNames, nameForOrder } from "./envoy-names.ts";
 import { banAndShow, bannedText, type BanJson } from "./envoy-ban.ts";
@@ -87,6 +88,12 @@ async function requireWholeName(session: Session, text: string): Promise<void> {
     session.note(`Warning: no listed token or machine has names like ${text}, so check the spelling.`);
 }
 
+/** The name of a silent bolt's machine is looked up in a copy, and may have got another key since. */
+async function copyText(session: Session, bolt: string): Promise<string> {
+  const ageMs = (await askStatus(session)).bolts.find(({ id }) => id === bolt)?.rowsAgeMs ?? null;
+  return ageMs === null ? "" : `, by a copy of its list that is ${ageText(ageMs)} old`;
+}
+
 async function takeOut(session: Session, kind: TakeOutKind, name: string, dryRun: boolean): Promise<void> {
   const { asks, would, done, next } = words[kind];
   // This asks nothing. Without a terminal it refuses before any request is sent, unless --yes or --dry-run is given.
@@ -103,12 +110,13 @@ async function takeOut(session: Session, kind: TakeOutKind, name: string, dryRun
   const out = await session.ask(`envoy-${kind}`, { envoy, dryRun });
   const { dryRun: _dryRun, ...json } = out;
   const { hostname, missing } = out;
+  const copy = missing.includes(out.name) ? await copyText(session, out.bolt) : "";
   showOutcome(session, {
     would: would(hostname),
     done: done(hostname),
     facts: [
       ["envoy", `${hostname} (${shortId(out.envoy)})`],
-      ["was at", `${out.name} (${shortId(out.bolt)})`],
+      ["was at", `${out.name} (${shortId(out.bolt)})${copy}`],
       ...(missing.length === 0 ? [] : [["not asked", missing.join(", ")] as const]),
     ],
     json,

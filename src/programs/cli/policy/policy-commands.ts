@@ -78,7 +78,7 @@ export function addPolicyCommands(group: Command, host: CliHost): void {
 }
 
 async function showStatus(session: Session): Promise<void> {
-  const { live, ahead, complete, bolts: unsorted } = await session.ask("config-status", {});
+  const { live, ahead, complete, vacant, bolts: unsorted } = await session.ask("config-status", {});
   const versions = await askVersions(session);
   const counts = live === null ? null : await askApplied(session);
   const rollout = live === null ? undefined : await rolloutUnderWay(session);
@@ -111,6 +111,7 @@ async function showStatus(session: Session): Promise<void> {
     rollout,
     ...appliedJson(counts),
     bolts: rows,
+    vacant,
     complete,
   });
   const heading: readonly HeadingLine[] = [
@@ -120,6 +121,9 @@ async function showStatus(session: Session): Promise<void> {
       ? []
       : [["rollout", `${progressText(rollout)}; ${reachText(rollout)} (vigocli rollout status)`] as const]),
     ...appliedLines(counts),
+    ...(vacant === undefined
+      ? []
+      : [["not asked", `${vacant.join(", ")} (out of service, without machines)`] as const]),
     ...versionTroubleLines(versions, ahead, live?.version ?? null),
   ];
   session.show({ rows: bolts, columns, nameOf: ({ name }) => name, json, heading });

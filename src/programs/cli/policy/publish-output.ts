@@ -237,6 +237,11 @@ function unheardOf({ unheard }: Published): readonly HeadingLine[] {
   return [["note", `No check-in from ${countText(unheard, "machine")} since this server started. ${risk}`]];
 }
 
+function notAtOf({ notAt }: Published): readonly HeadingLine[] {
+  if (notAt === undefined) return [];
+  return [["note", `Only this server has the version until ${notAt.join(" or ")} is back, which is drained.`]];
+}
+
 /** The line that names the old versions whose files are deleted to make room for those of the new version. */
 function displacedOf({ displaced }: Published): readonly HeadingLine[] {
   if (displaced === undefined) return [];
@@ -320,6 +325,7 @@ export function showPublished(
       ...leavingOf(published),
       ...behindOf(published),
       ...unheardOf(published),
+      ...notAtOf(published),
       ...displacedOf(published),
       ...((signatures?.missing ?? 0) > 0 ? [] : rollbackOf(published)),
       ...(unmatched === undefined ? [] : [["warning", unmatchedText(unmatched)] as const]),
@@ -335,6 +341,7 @@ export function showPublished(
       isNew,
       unseen,
       ...(published.unheard === undefined ? {} : { unheard: published.unheard }),
+      ...(published.notAt && { notAt: published.notAt }),
       ...(behind === undefined ? {} : { behind }),
       ...(displaced === undefined ? {} : { displaced }),
       changes,

@@ -108,6 +108,9 @@ async function showRuns(session: Session, options: ListOptions): Promise<void> {
     footing: [["shown", countLine(runs.length, next === null, "run")], ...sourceLines(bolts, "runs")],
   });
   noteMoreRows(session, { next });
+  const vacant = bolts.flatMap(({ name, source, isVacant }) => (isVacant && source === "missing" ? name : []));
+  if (envoy === undefined && vacant.length > 0)
+    session.note(`The runs of machines that were removed at ${vacant.join(", ")} are not included while it is off.`);
   if (gaps !== undefined) {
     const message = `${gapsText(gaps)}: lost with the disk of a bolt, or never reported.`;
     throw new Refused({ code: "ANSWERS_MISSING", message, value: envoy ?? "" });

@@ -171,3 +171,31 @@ test("BO-103 a bolt that stops answers the orders that wait", () => {
   harness.run(1);
   expect(told.answer).toMatchObject({ type: "pinned", unconfirmed: [{ name: "b" }] });
 });
+
+const comeBack = { type: "return", bolt: "a", dryRun: false } as const;
+const deadAmong = (names: string) =>
+  linked(names, {}, ({ script }) => script.write("b", { kind: "takeover", target: keyOf("a") }));
+
+test.each([
+  { lacks: "nothing", buckets: [], digest: null, code: undefined },
+  { lacks: "a removal", buckets: [{ bucket: 1, digest: "ab".repeat(16) }], digest: null, code: "BOLT_CUT_OFF" },
+  { lacks: "a row", buckets: [], digest: "cd".repeat(16), code: "BOLT_CUT_OFF" },
+])("BO-104 a dead bolt publishes and returns only after a second opinion: it lacks $lacks", (peer) => {
+  const { harness, own, other } = deadAmong("ab");
+  const view = { digest: peer.digest ?? own.machine.roster.digest().slice(0, 32) };
+  harness.responders.set(other.id, ({ request, end }) => {
+    if (request.type === "removal-digests") end({ ok: true, reply: { ...request, ...peer, isChecked: true } });
+    if (request.type === "peer-view") end({ ok: true, reply: { type: "peer-view", view } });
+  });
+  for (const request of [{ ...publishing(own), dryRun: true }, comeBack])
+    expect(order(harness, own, request).answer.refusal?.code).toBe(peer.code);
+});
+
+test("BO-104 a dead bolt needs no second opinion once it has declared the others dead", () => {
+  const { harness, own, other } = deadAmong("ab");
+  other.crash();
+  expect(order(harness, own, comeBack).answer).toMatchObject({ refusal: { code: "BOLT_CUT_OFF", value: "b" } });
+  harness.run(100_000);
+  expect(order(harness, own, { type: "takeover", bolt: "b", dryRun: false }).answer.type).toBe("fenced");
+  expect(order(harness, own, comeBack).answer.type).toBe("returned");
+});

@@ -7,6 +7,8 @@ import type { EnvoySource } from "../../../protocol/envoys.ts";
 import { nameOf } from "../../../roster/names.ts";
 import { isLost, type MemberStanding } from "../../../roster/view.ts";
 import type { World } from "../../context.ts";
+import { isVacant } from "../../who-counts.ts";
+import type { FleetWorld } from "../world.ts";
 import { versionText } from "./cursors.ts";
 import { listingOf } from "./machines/listing.ts";
 import { heldFleet, momentOf, rowsAge, versionZero } from "./replicas.ts";
@@ -67,7 +69,7 @@ export function sourceOf(
   { fleets, versions }: PendingQuery,
   bolt: BoltId,
   why: string | null,
-  world: World,
+  world: FleetWorld,
 ): EnvoySource {
   const name = nameOf(world, bolt);
   const fleet = fleets.get(bolt);
@@ -91,7 +93,13 @@ export function sourceOf(
     why,
   } as const;
   const former = formerTexts[world.roster.view().byId.get(bolt)?.standing.status ?? "member"];
-  return former === undefined ? source : { ...source, why: former, isFinal: true };
+  return former === undefined ? unlessVacant(source, world) : { ...source, why: former, isFinal: true };
+}
+
+/** Marks the part of a vacant bolt that has not replied, so that nobody takes it for missed. */
+export function unlessVacant(source: EnvoySource, world: FleetWorld): EnvoySource {
+  if (source.source === "live" || !isVacant(source.bolt, world)) return source;
+  return { ...source, why: "it is out of service, and has no machine", isFinal: true, isVacant: true };
 }
 
 /** Copies queries into an image or out of one. An image is plain data, so it has the rows of each fleet. */

@@ -129,7 +129,7 @@ function requestOf(request: EnvoyRequest, at: FleetVersion | null, { policy, rol
   return { type: "envoys", query: isByPolicy ? { ...query, policyDigest: policy.digest } : query };
 }
 
-function startScan(room: QueryRoom, pending: PendingQuery, bolt: BoltId, why: string | null, world: World): void {
+function startScan(room: QueryRoom, pending: PendingQuery, bolt: BoltId, why: string | null, world: FleetWorld): void {
   const source = sourceOf(room, pending, bolt, why, world);
   if (source.source === "missing") pending.parts.push({ source, page: noPage, found: [] });
   else pending.scans.push({ source, progress: scanStart, tally: startTally() });

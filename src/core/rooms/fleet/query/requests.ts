@@ -20,6 +20,7 @@ import {
 } from "../../../protocol/envoys.ts";
 import type { CallId, World } from "../../context.ts";
 import { whyGone } from "../../spanner/gone-bolts.ts";
+import { isAwayAndVacant } from "../../who-counts.ts";
 import type { FleetWorld } from "../world.ts";
 import { rowsAge } from "./replicas.ts";
 import { hasCapacity, startQuery, type Target } from "./pending-queries.ts";
@@ -194,7 +195,7 @@ interface Choice {
 
 /**
  * Decides for each chosen bolt whether it is called, or its fleet is read here. This bolt is never called, nor is a
- * former member, or one that did not answer for the previous page (`silent`).
+ * former member, a vacant one that is away, or one that did not answer for the previous page (`silent`).
  */
 function targetsOf(
   room: QueryRoom,
@@ -210,7 +211,7 @@ function targetsOf(
   const fansOut = isFanOut(readPreference, world);
   return chosen.map((bolt) => {
     const why = bolt !== world.self && silent.has(boltPrefix(bolt)) ? skippedReason : null;
-    const isHere = bolt === world.self || why !== null || hasDeparted(view, bolt);
+    const isHere = bolt === world.self || why !== null || hasDeparted(view, bolt) || isAwayAndVacant(bolt, world);
     const at = versions?.get(bolt) ?? null;
     // The replica may not have reached the version yet, or have skipped it.
     const isLacking = at !== null && room.replicas.get(bolt)?.history.has(at) !== true;

@@ -26,7 +26,7 @@ import type { CallId } from "../../context.ts";
 import type { MemberReply } from "../../gather.ts";
 import type { Ahead, PolicyWorld } from "../world.ts";
 import type { Census, PolicyContext, PolicyRoom, PublishRequest } from "./state.ts";
-import { isLost } from "../../../roster/view.ts";
+import { peersInService } from "../../who-counts.ts";
 import type { ListedFleet } from "../../../protocol/machines.ts";
 
 /** A bolt with more envoys in its copy is not asked. */
@@ -41,13 +41,10 @@ export function startCensus(
   ctx: PolicyContext,
 ): Census | null {
   const { world } = ctx;
-  const view = world.roster.view();
-  const asked = world.machines
-    .fleets()
-    .filter(({ bolt, tree }) => bolt !== world.self && !isLost(view, bolt) && (tree?.size ?? 0) <= askedMax);
+  const bolts = peersInService(world).filter((bolt) => (world.machines.at(bolt)?.size ?? 0) <= askedMax);
   const census: Census = { answered: new Set(), machines: new Map(), rows: new Map() };
-  if (asked.length === 0) return census;
-  const question = { kind: "publish", bolts: asked.map(({ bolt }) => bolt), request: pageAfter(null) } as const;
+  if (bolts.length === 0) return census;
+  const question = { kind: "publish", bolts, request: pageAfter(null) } as const;
   if (ctx.gather(call, question, { type: "census" })) room.censuses.set(call, { ...request, census });
   return null;
 }

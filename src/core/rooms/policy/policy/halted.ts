@@ -10,6 +10,7 @@ import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
 import { Malformed } from "../../../kernel/bytes.ts";
 import type { Hostname } from "../../../pattern/hostname.ts";
 import type { HaltedMachine } from "../../../roster/rollout-rows.ts";
+import { peersInService } from "../../who-counts.ts";
 import type { PolicyWorld } from "../world.ts";
 import { ordersOf, type RecordedHalt } from "../rollout-acts.ts";
 import { isRestaged } from "./staging.ts";
@@ -63,9 +64,8 @@ function canOneTry(
   { census, takers }: PublishRequest,
   world: PolicyWorld,
 ): boolean {
-  const { members, fenced } = world.roster.view();
   // Copies of fleets may be out of date. A publish in waves asks the other bolts, and then comes here again.
-  if (takers === undefined && members.some(({ id }) => id !== world.self && !fenced.has(id))) return true;
+  if (takers === undefined && peersInService(world).length > 0) return true;
   const pauses = world.pauses();
   const canTry = (row: FleetRow | undefined): boolean => row?.reachability === "online" && !pauses.isPaused(row);
   return listedBy(census, world).some(({ bolt, tree }) => {

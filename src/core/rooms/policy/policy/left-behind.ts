@@ -17,6 +17,7 @@ import { oldAgentsLimits, type LeftBehind } from "../../../protocol/policy.ts";
 import { nameOf } from "../../../roster/names.ts";
 import type { CallId } from "../../context.ts";
 import type { MemberReply } from "../../gather.ts";
+import { isAwayAndVacant, isVacant, livingPeers } from "../../who-counts.ts";
 import type { PendingReaders, PolicyContext, PolicyRoom, PublishRequest } from "./state.ts";
 
 /** Returns null when other bolts have to be asked: the publish is then resumed with their answers, or refused. */
@@ -28,8 +29,7 @@ export function askReaders(
   ctx: PolicyContext,
 ): PendingReaders | null {
   const { world } = ctx;
-  const { members, fenced } = world.roster.view();
-  const others = members.filter(({ id }) => id !== world.self && !fenced.has(id));
+  const bolts = livingPeers(world).filter((bolt) => !isAwayAndVacant(bolt, world));
   const pending: PendingReaders = {
     request,
     level: policyLevel(policy),
@@ -44,8 +44,8 @@ export function askReaders(
     pending.agents.push(...page.agents);
     more = pending.more = page.more;
   }
-  if (others.length === 0) return pending;
-  const question = { kind: "publish", bolts: others.map(({ id }) => id), request: { type: "peer-view" } } as const;
+  if (bolts.length === 0) return pending;
+  const question = { kind: "publish", bolts, request: { type: "peer-view" } } as const;
   if (ctx.gather(call, question, { type: "readers", from: new Map() })) room.readers.set(call, pending);
   return null;
 }
@@ -70,6 +70,7 @@ export function takeReader(
     if (reply.acceptsCaller) pending.takers?.push(bolt);
     return false;
   }
+  if (reply === null && isVacant(bolt, ctx.world)) return false;
   const next = takeAnswer(pending, reply, nameOf(ctx.world, bolt), from.get(bolt) ?? 0);
   if (next !== null) {
     from.set(bolt, next);

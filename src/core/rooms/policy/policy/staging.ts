@@ -21,6 +21,7 @@ import type { AfterHalt, RolloutPreview } from "../../../protocol/rollouts.ts";
 import { nameOf } from "../../../roster/names.ts";
 import { rolloutRowLimits, shortKey, type Stage } from "../../../roster/rollout-rows.ts";
 import type { PausesView } from "../../../protocol/pauses.ts";
+import { isVacant } from "../../who-counts.ts";
 import type { PolicyWorld } from "../world.ts";
 import { lastDeparted } from "../../spanner/gone-bolts.ts";
 import { isDone } from "../rollout-acts.ts";
@@ -137,7 +138,7 @@ export function draftStaging(
     unwitnessed: canaries.unwitnessed,
     irreversible,
     unchanged,
-    leftOut: leftOut.map((id) => nameOf(world, id)).toSorted(),
+    leftOut: leftOut.flatMap((id) => (isVacant(id, world) ? [] : nameOf(world, id))).toSorted(),
   };
   return done({ stage, preview });
 }

@@ -55,6 +55,7 @@ export function savedState(settings: ReadonlyMap<string, string>): RolloutsState
     told: null,
     askedAt: null,
     fetching: new Set(),
+    stoodDown: new Map(),
     downloads: new Map(),
     isActing: false,
     actedAt: null,

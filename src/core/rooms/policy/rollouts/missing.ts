@@ -1,6 +1,6 @@
 /**
  * Finds the machines of a gone bolt that keep a wave from passing (WV-106). Its last fleet names most of them. One that
- * enrolled after its last heartbeat shows only in the counts of its last report. Nothing here changes state.
+ * enrolled after its last heartbeat shows only in the counts of its last report, or of the publish. Nothing here changes state.
  */
 import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
 import type { FleetTree } from "../../../fleet-model/fleet-tree.ts";
@@ -44,7 +44,34 @@ export function lowestMissing(scene: Scene, bolt: BoltId): number {
     counts.all++;
     if (fingerprint === rollout.wanted(hostname) && !isHeld) counts.applied++;
   }
-  return report === undefined ? lowest : Math.min(lowest, lowestNameless(report, named, rollout));
+  if (report !== undefined) lowest = Math.min(lowest, lowestNameless(report, named, rollout));
+  return last === undefined || countIn(last) > changedIn(fleet, rollout)
+    ? Math.min(lowest, lowestShort(scene))
+    : lowest;
+}
+
+/** The machines that the candidate changes, by a report and by a fleet. */
+function countIn({ waves, keeping }: Progress): number {
+  return waves.reduce((sum, { given }) => sum + given, keeping);
+}
+
+function changedIn(fleet: FleetTree, rollout: Rollout): number {
+  return Iterator.from(fleet.rows()).reduce((sum, { hostname }) => sum + Number(rollout.changes(hostname)), 0);
+}
+
+/**
+ * The first wave that has fewer machines in all lists than the publisher counted. The gone bolt may have given the
+ * candidate to the one that is lacking, and died before it could say so.
+ */
+function lowestShort({ rollout, world }: Scene): number {
+  const lacking = [...rollout.version.stage.sizes];
+  for (const { tree } of world.machines.fleets())
+    for (const { hostname } of tree?.rows() ?? []) {
+      const wave = rollout.changes(hostname) ? rollout.waveOf(hostname) : -1;
+      if (lacking[wave] !== undefined) lacking[wave]--;
+    }
+  const lowest = lacking.findIndex((count) => count > 0);
+  return lowest < 0 ? Infinity : lowest;
 }
 
 /** The last fleet of a bolt, and the machines that it still answered for after they had moved to a living bolt. */
@@ -61,10 +88,9 @@ function* rowsCountedBy(scene: Scene, report: Progress, fleet: FleetTree): Gener
  * machine, so the wave waits until the bolt is back or is skipped. A report does not count its online waiters by wave, so
  * a machine too many among all of them may be in any wave.
  */
-function lowestNameless({ waves, keeping }: Progress, named: readonly Named[], rollout: Rollout): number {
-  const reported = waves.reduce((sum, { given }) => sum + given, keeping);
-  const hasMore = reported > named.reduce((sum, { all }) => sum + all, 0);
-  const lowest = waves.findIndex((counts, wave) => {
+function lowestNameless(report: Progress, named: readonly Named[], rollout: Rollout): number {
+  const hasMore = countIn(report) > named.reduce((sum, { all }) => sum + all, 0);
+  const lowest = report.waves.findIndex((counts, wave) => {
     const { all = 0, applied = 0 } = named[wave] ?? {};
     const { given, off, paused = 0 } = counts;
     return hasBaking(counts, rollout) && given > applied && (hasMore || given + off + paused > all);

@@ -346,7 +346,7 @@ export class Rollouts implements Room<RolloutsContinuations, RolloutsState> {
     const version = this.#history.recent(world).find((one) => keyOf(one) === progress?.of);
     const orders = version === undefined ? undefined : ordersOf(version, world);
     if (progress !== null && own !== null) {
-      const bolts = orders === undefined ? [...state.reports.keys()] : heededBolts({ orders, world });
+      const bolts = orders === undefined ? [...state.reports.keys()] : heededBolts({ room: this.#room, orders, world });
       const others = bolts.flatMap((bolt) => (bolt === world.self ? [] : (state.reports.get(bolt)?.report ?? [])));
       progress.final = summed([own, ...others.filter(({ of }) => of === own.of)], own.waves.length);
       progress.finalRoles = rolesOutcome(state);

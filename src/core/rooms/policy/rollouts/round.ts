@@ -16,6 +16,7 @@ import { whyGone } from "../../spanner/gone-bolts.ts";
 import { actIfDue } from "./acts.ts";
 import { lastBakeOf } from "./expected-end.ts";
 import { allBolts, awaitedBolts, openWaves, passedByBolt, passedWaves, progressOfAll } from "./gate.ts";
+import { followAwayBolts } from "./heirs.ts";
 import { noteHurt, waitsForHurt } from "./hurt.ts";
 import { healthyFrom } from "./judging.ts";
 import { judgeRoles } from "./losses.ts";
@@ -66,6 +67,7 @@ export function makeRound(scene: Scene, ctx: RolloutsContext): void {
   const usual = Math.min(world.config.checkinUs / 10, 10 * secondUs);
   state.roundAt = micros(Math.ceil(world.now + Math.max(usual, restOf(state))));
   const progress = required(state.progress, "a rollout is followed without its progress");
+  followAwayBolts(scene);
   noteReturns(scene, progress);
   judgeRoles(scene);
   let tally = countMachines(scene, progress);

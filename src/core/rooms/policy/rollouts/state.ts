@@ -157,6 +157,8 @@ export interface RolloutsState {
   tooSilentSince: Micros | null;
   /** The newest report of each bolt, this one included. */
   readonly reports: Map<BoltId, HeldReport>;
+  /** The drained bolts that are off and have no more part, each with the number of its last report. */
+  stoodDown: ReadonlyMap<BoltId, number>;
   /** This bolt's last report: its number, its time, and digests of its counts and of all else. */
   told: { readonly number: number; readonly at: Micros; readonly counts: string; readonly gist: string } | null;
   askedAt: Micros | null;

@@ -42,6 +42,7 @@ import {
 } from "./gate.ts";
 import { hurtInFleet } from "./hurt.ts";
 import { pausingReports, rolesOutcome } from "./roles.ts";
+import { isVacant } from "../../who-counts.ts";
 import type { Scene } from "./rollout.ts";
 import type { RolloutsState } from "./state.ts";
 
@@ -182,7 +183,7 @@ export function statusOf(scene: Scene): RolloutStatus {
     canaries: canariesOf(scene),
     waitingFor: namesOf(holdingBolts(scene), world),
     leftOut: namesOf(
-      away.filter((bolt) => !returned.includes(bolt)),
+      away.filter((bolt) => !returned.includes(bolt) && !isVacant(bolt, world)),
       world,
     ),
     ...(returned.length > 0 && { returned: namesOf(returned, world) }),

@@ -9,6 +9,7 @@ import type { CanaryState } from "../../../protocol/rollouts.ts";
 import { shortKey } from "../../../roster/rollout-rows.ts";
 import type { PausesView } from "../../../protocol/pauses.ts";
 import { required } from "../../../kernel/assert.ts";
+import { isAwayAndVacant } from "../../who-counts.ts";
 import { dropWatch } from "./disk.ts";
 import { holdsFinish } from "./first-boots.ts";
 import { allBolts, heededBolts, isReporting, progressOf, toleranceOf, turnOf } from "./gate.ts";
@@ -255,14 +256,17 @@ export function namesOfTroubled(scene: Scene, { troubled }: Tally): Pick<Progres
 /** What this bolt answers for the machines that other bolts ask for, and for the hurt ones that they wait for. */
 export function answersFor(scene: Scene, { hurt }: Tally): Pick<Progress, "baking" | "judged"> {
   const { room, world } = scene;
-  const asked = allBolts(scene).flatMap((bolt) => (bolt === world.self ? [] : (progressOf(scene, bolt)?.asked ?? [])));
   const baking: string[] = [];
   const judged: string[] = [];
-  for (const envoy of asked) {
-    if (room.machines.get(envoy)?.isOffline !== false) continue;
-    const watch = room.state.watches.get(envoy);
-    const answers = watch !== undefined && watch.wave !== null && isAwaited(watch, scene) ? baking : judged;
-    if (answers.length < reportLimits.answers) answers.push(shortKey(envoy));
-  }
+  for (const bolt of allBolts(scene))
+    for (const envoy of bolt === world.self ? [] : (progressOf(scene, bolt)?.asked ?? [])) {
+      const machine = room.machines.get(envoy);
+      const watch = room.state.watches.get(envoy);
+      // A bolt that runs finds the silence of its machines by itself.
+      const isHeir = (machine ?? watch) !== undefined && isAwayAndVacant(bolt, world);
+      if (machine?.isOffline !== false && !isHeir) continue;
+      const answers = watch !== undefined && watch.wave !== null && isAwaited(watch, scene) ? baking : judged;
+      if (answers.length < reportLimits.answers) answers.push(shortKey(envoy));
+    }
   return { baking: [...hurt.map(({ envoy }) => shortKey(envoy)), ...baking].slice(0, reportLimits.answers), judged };
 }

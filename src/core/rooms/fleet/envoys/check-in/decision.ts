@@ -136,7 +136,7 @@ function decideAnswer(
   room: EnvoysRoom,
   placement: PlacementDecision,
   { envoy, hostname, held }: PresentedPlacement,
-  world: World,
+  world: FleetWorld,
 ): CheckInDecision {
   if (placement.type === "show") return { type: "reply", reply: { type: "show" } };
   if (placement.type === "removed") return refuse(refusals.envoyRemoved(hostname));

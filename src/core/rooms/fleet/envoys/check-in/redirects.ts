@@ -9,7 +9,7 @@ import type { BoltId, EnvoyId } from "../../../../kernel/id.ts";
 import type { Hostname } from "../../../../pattern/hostname.ts";
 import { hasDeparted, isLost } from "../../../../roster/view.ts";
 import { accepts } from "../../../accepted-bolts.ts";
-import type { World } from "../../../context.ts";
+import { isInService } from "../../../who-counts.ts";
 import { arrivalOf } from "../moves/handed.ts";
 import { arrivedState, type PresentedPlacement } from "../records/placement-transitions.ts";
 import { isFull, type Redirect } from "../records/record-writer.ts";
@@ -77,7 +77,7 @@ function overridesMove(record: EnvoyRecord, to: Placement): boolean {
  * itself sends the agent to the server that has replaced the owner (SB-40). Returns null when this bolt may write
  * `planned`.
  */
-export function redirectToStandby(room: EnvoysRoom, planned: EnvoyRecord, world: World): Redirect | null {
+export function redirectToStandby(room: EnvoysRoom, planned: EnvoyRecord, world: FleetWorld): Redirect | null {
   const { envoy, hostname, state } = planned;
   if (state.type !== "granted" || state.how !== "adopted" || state.base === null) return null;
   const adopter = adopterFor(state.base.owner, hostname, world);
@@ -87,11 +87,11 @@ export function redirectToStandby(room: EnvoysRoom, planned: EnvoyRecord, world:
 }
 
 /** The other bolt that is to adopt this envoy of a lost one; null when this bolt does. */
-function adopterFor(lost: BoltId, hostname: Hostname, world: World): BoltId | null {
+function adopterFor(lost: BoltId, hostname: Hostname, world: FleetWorld): BoltId | null {
   const { self, links, roster, copy } = world;
   const view = roster.view();
   const standby = view.standbys.get(lost);
-  if (standby !== undefined && standby !== self) return isLost(view, standby) ? null : standby;
+  if (standby !== undefined && standby !== self) return isInService(standby, world) ? standby : null;
   // Once the lost primary's name is another key's, the roster has the two as no pair. Its own row still names this bolt.
   if (view.namings.get(lost)?.standby !== self || !hasDeparted(view, lost)) return null;
   const owner = roster.routing().route(hostname)?.owner.bolt;

@@ -162,7 +162,11 @@ function isNamed({ envoy, hostname }: FleetKey, text: string): boolean {
 /** `envoys admit`: first asks all bolts which agents of that name wait there. */
 export function admitEnvoy(room: EnvoysRoom, call: CallId, request: AdmitEnvoy, ctx: EnvoysContext): void {
   const own = unconfirmedReply(room, request.envoy, ctx.world);
-  ctx.gather(call, { kind: "records", request: { type: "unconfirmed", envoy: request.envoy }, own }, request);
+  ctx.gather(
+    call,
+    { kind: "records", request: { type: "unconfirmed", envoy: request.envoy }, own, sparesVacant: true },
+    request,
+  );
 }
 
 export function unconfirmedReply(room: EnvoysRoom, text: string, world: FleetWorld): PeerReply {

@@ -8,7 +8,8 @@ import { compareText } from "../../../../kernel/collections.ts";
 import { nameOf } from "../../../../roster/names.ts";
 import type { CallId, World } from "../../../context.ts";
 import type { MemberReply } from "../../../gather.ts";
-import { formerBolts } from "../../../spanner/keepers.ts";
+import { formerBolts, keepersOf } from "../../../spanner/keepers.ts";
+import { isVacant } from "../../../who-counts.ts";
 import type { EnvoysContext, EnvoysRoom, TokenPurpose } from "../state.ts";
 import { countUses, isRevoked, onEnrollmentTokenFound, reportsOf, type Attendance } from "./enrollment-tokens.ts";
 import { heirOf, notesReply } from "./kept-tokens.ts";
@@ -57,8 +58,11 @@ export function onNotedTokens(
       asOfMs,
     }));
   });
+  const isKept = (bolt: BoltId): boolean =>
+    copies.some((one) => one.bolt === bolt) ||
+    (isVacant(bolt, world) && noted.some((one) => one.reply !== null && keepersOf(bolt, world).includes(one.bolt)));
   const missing = [
-    ...own.filter(({ bolt, reply }) => reply?.type !== "enrollment-tokens" && copies.every((one) => one.bolt !== bolt)),
+    ...own.filter(({ bolt, reply }) => reply?.type !== "enrollment-tokens" && !isKept(bolt)),
     ...noted.filter(({ reply }) => reply === null),
   ];
   const list: EnrollmentTokenList = {

@@ -18,7 +18,8 @@ export function listTokenEnvoys(room: EnvoysRoom, call: CallId, asked: TokenEnvo
   const known = [...room.tokens, ...room.tokenNotes.byId.values()].find(({ id }) => id.startsWith(asked.token));
   const request =
     known !== undefined && isEphemeralPattern(known.pattern) ? { ...asked, token: usesIdOf(known) } : asked;
-  if (ctx.gather(call, { kind: "records", request }, request)) findTokenEnvoys(room, call, request, false, ctx);
+  if (ctx.gather(call, { kind: "records", request, sparesVacant: true }, request))
+    findTokenEnvoys(room, call, request, false, ctx);
 }
 
 /** Answers a peer, or adds this bolt's part to its own question. A standby first looks into its copies. */

@@ -79,6 +79,8 @@ export interface CatchUp {
   fleetAskedAt: Micros | null;
   /** When they stop waiting although only some peers have answered; null before the first has. */
   enoughAt: Micros | null;
+  /** Until when vacant peers are waited for too; null after that. */
+  vacantUntil: Micros | null;
   /** The peers compared with since the start; null once this bolt has caught up. */
   compared: Set<BoltId> | null;
   /** Whether one of them had caught up itself. */
@@ -133,6 +135,7 @@ export function initialRemovals(slots: Iterable<number>): RemovalsState {
       deadline: null,
       fleetAskedAt: null,
       enoughAt: null,
+      vacantUntil: null,
       compared: null,
       hasCheckedPeer: false,
       parked: [],
