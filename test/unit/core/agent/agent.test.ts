@@ -288,7 +288,7 @@ test("EV-16 no bolt gives an agent another hostname, neither its owner nor the o
 });
 
 test("EV-13 a lost line is opened again within the span told, later each time, and usual times stay", () => {
-  const harness = new AgentHarness({ saved: savedAt(firstPlacement(east)), spreadMs: 10_000 });
+  const harness = new AgentHarness({ saved: { ...savedAt(firstPlacement(east)), fallback: null }, spreadMs: 10_000 });
   harness.next();
   harness.answer({ ...same, nextMs: 600_000 });
   const usual = required(harness.agent.deadline(), "it rests");
