@@ -206,3 +206,17 @@ test("VI-19 a roster that is asked after each row has the pins of that moment", 
   roster.merge([script.mint("a", "another")]);
   expect(roster.routing()).toBe(routing);
 });
+
+test("VI-27 the stand-in is the target of the drain, or else the oldest active bolt, of those that are accepted", () => {
+  const standIn = (preferred: string | null, accepted: string[] | null, ...drained: string[]): unknown => {
+    const script = fleet({ a: ["a-*"], b: ["b-*"], c: ["c-*"], d: ["d-*"] });
+    const named = { preferred: preferred === null ? null : keyOf(preferred), accepted: accepted?.map(keyOf) ?? null };
+    script.write("d", { kind: "stand-ins", ...named, isSynchronous: false });
+    const routing = routingOf(script, Object.fromEntries(["d", ...drained].map((name) => [name, "draining"])));
+    expect(owner(routing, "d-1")).toBeUndefined();
+    return ["a", "b", "c"].find((name) => keyOf(name) === routing.enrolling(hostname("d-1")));
+  };
+  expect([standIn(null, null), standIn(null, null, "a")]).toEqual(["a", "b"]);
+  expect([standIn("c", null), standIn("c", null, "c")]).toEqual(["c", "a"]);
+  expect([standIn("c", ["b"]), standIn(null, ["b"], "b"), standIn(null, [])]).toEqual(["b", undefined, undefined]);
+});

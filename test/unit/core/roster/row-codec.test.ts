@@ -76,6 +76,8 @@ const bodies: readonly Exclude<Body, Inert>[] = [
   { kind: "restatement", row: id("one"), version: 7, tree: id("tree") },
   { kind: "vouch" },
   { kind: "rest", takes: true },
+  { kind: "stand-ins", preferred: null, accepted: null, isSynchronous: true },
+  { kind: "stand-ins", preferred: keyOf("b"), accepted: [keyOf("b"), keyOf("c")], isSynchronous: false },
   {
     kind: "stage",
     tree: id("tree"),
@@ -191,7 +193,7 @@ test("RO-5 a body over a limit is read as inert with the reason (T24)", () => {
 
 test("RO-9 a row names its mint, its cut or the takeovers it lifts", () => {
   expect(bodies.map((body) => namedRows(body).length)).toEqual([
-    0, 0, 0, 1, 1, 0, 0, 0, 0, 1, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,
+    0, 0, 0, 1, 1, 0, 0, 0, 0, 1, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,
   ]);
 });
 

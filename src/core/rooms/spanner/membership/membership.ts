@@ -149,7 +149,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
         service: register,
         revoked: register,
         jump: register,
-        linked: () => (ctx.world.config.mode === "standalone" ? register() : followStandIns(room, ctx.world)),
+        linked: () => (ctx.world.config.mode === "standalone" ? register() : undefined),
         "clock-trusted": () => revokeFutureInvites(room, ctx.world),
         append: (event) => onAppend(event, room, ctx),
         "journal-handed-on": (event) => queueLeave(event, room, ctx),

@@ -18,9 +18,9 @@ export function followStandIns({ state }: MembershipRoom, world: SpannerWorld): 
 
 /** Null if the roster says it already, or this bolt is not to write it at present. */
 export function draftStandIns(world: SpannerWorld): NameStandIns | null {
-  const { self, config, links, roster } = world;
+  const { self, config, roster } = world;
   if (self === null || !isMember(world) || world.storeFailed !== null) return null;
-  const { members, standbys, standIns } = roster.view();
+  const { members, standIns } = roster.view();
   const others = (): BoltId[] => members.flatMap(({ id }) => (id !== self && accepts(world, id) ? id : []));
   const wanted: NameStandIns = {
     kind: "stand-ins",
@@ -29,9 +29,6 @@ export function draftStandIns(world: SpannerWorld): NameStandIns | null {
     isSynchronous: config.peers?.sync === "one" && config.peers.standby !== null,
   };
   if (members.length < 2 || isSame(wanted, standIns.get(self) ?? anyStandIn)) return null;
-  // The commit would wait for the standby, and all rows and writes behind it.
-  const standby = standbys.get(self);
-  if (wanted.isSynchronous && standby !== undefined && !links.has(standby)) return null;
   return isReplacedByClone(wanted, world) ? null : wanted;
 }
 

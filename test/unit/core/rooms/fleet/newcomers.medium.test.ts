@@ -12,11 +12,13 @@ import { Roster } from "../../../../../src/core/roster/roster.ts";
 
 const bolts = ["b1", "b2", "b3"];
 
-function play(settle: string, ...steps: string[]): Verdict {
+const play = (settle: string, ...steps: string[]): Verdict => playWith("{}", settle, ...steps);
+
+function playWith(each: string, settle: string, ...steps: string[]): Verdict {
   const lines = [
     "name: machines that no bolt serves",
     `settle: ${settle}`,
-    "bolts: {count: 3, tier1: 5s, checkin: 10s, license_mode: aggregate, nodes: 100}",
+    `bolts: {count: 3, tier1: 5s, checkin: 10s, license_mode: aggregate, nodes: 100, each: ${each}}`,
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
@@ -69,9 +71,11 @@ test.each(["takeover", "remove"])("QU-120 unserved machines keep their seats aft
 });
 
 test("EN-120 a refusal shows at every bolt at once, a wait when it lasts, and neither when the machine has given up", () => {
-  const verdict = play(
+  const verdict = playWith(
+    "{b2: {accept: [b1]}}",
     "30s",
     "{at: 40s, do: drain, on: b2, bolt: b2}",
+    "{at: 45s, do: drain, on: b1, bolt: b1}",
     "{at: 50s, do: enroll, on: b1, hostname: web1.b3.example.com}",
     "{at: 50s, do: enroll, on: b1, hostname: db.b2.example.com}",
   );

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { Verdict } from "../../../../../sim/play/play.ts";
 import { checksOf } from "../../../../../sim/world/doctor.ts";
 import { previewChecks } from "../../../../../src/adapters/checks/preview-checks.ts";
-import { previewWarnings } from "../../../../../src/adapters/wording/preview-text.ts";
+import { previewWarnings, type ChangeWarning } from "../../../../../src/adapters/wording/preview-text.ts";
 import type { PreviewRequest, ServerChange } from "../../../../../src/core/protocol/server-changes.ts";
 import { claimTexts } from "../../../../../src/core/roster/rest.ts";
 import { rowLimits } from "../../../../../src/core/roster/row.ts";
@@ -81,16 +81,42 @@ test("GR-7 every bolt warns of a machine without an owner, until it has one or i
   expect(warned(played([...steps, "at: 20s, do: claim, bolt: b2, patterns: [db*.b1.example.com]"]), "b1")).toEqual([]);
 });
 
-test("GR-7 the rest is advised only where the names would fall to it", () => {
-  const verdict = played([found, admit("1s", "b2, b3")]);
-  const advises = (change: ServerChange): boolean => {
-    const answer = askSim(verdict, "b2", { type: "preview", change, bolt: "b1", patterns: null, listed: [] });
-    return answer.type === "preview" && previewWarnings(answer.preview).some(({ next }) => next.includes("take-rest"));
-  };
-  expect((["drain", "takeover", "remove"] as const).map(advises)).toEqual([false, false, true]);
+function warnings(verdict: Verdict, on: string, change: ServerChange, bolt: string): ChangeWarning[] {
+  const answer = askSim(verdict, on, { type: "preview", change, bolt, patterns: null, listed: [] });
+  return answer.type === "preview" ? previewWarnings(answer.preview) : [];
+}
+
+test("GR-7 a drain or takeover that leaves no stand-in warns once, and does not advise to claim the names", () => {
+  const steps = [
+    found,
+    admit("1s", "b2, b3"),
+    enroll("db1.b3.example.com"),
+    enroll("db1.b2.example.com"),
+    "at: 20s, do: drain, on: b3, bolt: b3",
+  ];
+  const verdict = played(steps, "count: 3, each: {b2: {accept: [b3]}, b3: {accept: [b2]}}");
+  const next: unknown = expect.not.stringContaining("--patterns");
+  for (const change of ["drain", "takeover"] as const) {
+    expect(warnings(verdict, "b1", change, "b2")).toMatchObject([
+      { about: "owners", names: ["*.b2.example.com", "db1.b3.example.com"], next },
+    ]);
+  }
 });
 
-test("GR-7 a drain spares groups and pins, a successor spares all names, and a leave spares none", () => {
+test("GR-7 every bolt warns that a synchronous primary will wait for its drained standby", () => {
+  const steps = [found, admit("1s", "b2, b3")];
+  const pair = "count: 3, each: {b2: {peers: {standby: b3, sync: one}}}";
+  const verdict = played(steps, pair);
+  const next: unknown = expect.stringContaining("set peers.sync to none in server.yaml of b2");
+  for (const on of ["b1", "b2", "b3"])
+    expect(warnings(verdict, on, "drain", "b3")).toMatchObject([{ about: "sync", names: ["b2"], next }]);
+  expect(warnings(verdict, "b1", "drain", "b2")).toEqual([]);
+  expect(
+    warnings(played([...steps, "at: 20s, do: set-sync, bolt: b2, sync: none"], pair), "b1", "drain", "b3"),
+  ).toEqual([]);
+});
+
+test("GR-7 a drain and a successor spare all names, and a leave spares none", () => {
   const steps = [
     found,
     admit("1s", "b2, b3"),
@@ -104,7 +130,7 @@ test("GR-7 a drain spares groups and pins, a successor spares all names, and a l
     pins: ["x.b2.example.com"],
   };
   const verdict = played(steps);
-  expect(costs(verdict, "b2", "drain", { bolt: "b1" })).toEqual({ owners: ["*.b1.example.com", "db1.b1.example.com"] });
+  expect(costs(verdict, "b2", "drain", { bolt: "b1" })).toEqual({});
   expect(costs(verdict, "b1", "hand-on")).toEqual({ "enrollment-tokens": [group] });
   expect(costs(verdict, "b2", "remove", { bolt: "b1" })).toEqual(leaving);
   expect(costs(verdict, "b2", "remove", { bolt: "b9" })).toMatchObject({ refusal: { code: "BOLT_UNKNOWN" } });
@@ -122,9 +148,8 @@ test("GR-7 the rest catches what another bolt gives up, and is named when its ow
     "count: 2",
   );
   expect([costs(verdict, "b1", "reload", { patterns: [] }), costs(verdict, "b1", "leave")]).toEqual([{}, {}]);
-  expect(costs(verdict, "b1", "drain")).toEqual({ owners: ["*.b1.example.com", "db1.b1.example.com"] });
-  for (const change of ["drain", "takeover", "remove"] as const)
-    expect(costs(verdict, "b1", change, { bolt: "b2" })).toEqual({ owners: ["(the rest)", "x.example.org"] });
+  for (const change of ["drain", "takeover"] as const) expect(costs(verdict, "b1", change, { bolt: "b2" })).toEqual({});
+  expect(costs(verdict, "b1", "remove", { bolt: "b2" })).toEqual({ owners: ["(the rest)", "x.example.org"] });
   expect(costs(verdict, "b2", "reload", { patterns: ["y"] })).toEqual({ owners: ["x.example.org"] });
   expect([costs(verdict, "b2", "reload", { patterns: ["y", "(the rest)"] }), warned(verdict, "b2")]).toEqual([{}, []]);
 });
@@ -181,7 +206,7 @@ test("GR-8 all bolts remember that a token names only the founder, also after re
   const verdict = played([...steps, ...restarts]);
   expect(costs(verdict, "b1", "none")).toEqual({ "token-addresses": [group, "db*"] });
   expect(costs(verdict, "b3", "drain", { bolt: "b1" })).toMatchObject({ "token-addresses": [group, "db*"] });
-  expect(costs(verdict, "b3", "drain", { bolt: "b2" })).toEqual({ owners: ["*.b2.example.com"] });
+  expect(costs(verdict, "b3", "drain", { bolt: "b2" })).toEqual({});
   const dead = played([...steps, "at: 25s, fault: crash, bolt: b1", ...restarts.slice(1)]);
   expect(costs(dead, "b2", "takeover", { bolt: "b1" })).toMatchObject({ "token-addresses": [group, "db*"] });
   expect(warned(dead, "b2")).toEqual(["token addresses"]);

@@ -117,16 +117,17 @@ test("the lines that a machine could choose by its digits are found", () => {
   expect(linesForToken(lines, "00000002-{id}.app.com")).toEqual({ all: null, some: ["*1*"] });
 });
 
-test("EP-102 another bolt enrolls an ephemeral name of a dead one, while an ordinary name waits", () => {
+test("EP-102 another bolt enrolls an ephemeral name of one that is off, and an ordinary name once that is declared dead", () => {
   const { harness, first, second, token } = site();
   const wide = tokenFor(first, "*");
   const unclaimed = tokenFor(first, "{id}.nowhere");
   first.crash();
   harness.run(5_000);
   served(second, "a", token);
+  expect(machineOf("c", wide).enroll(second, "b0-db")).toMatchObject({ type: "wait" });
   expect(said(second.execute({ type: "takeover", bolt: first.id, dryRun: false }))).toBe("fenced");
   served(second, "b", token);
-  expect(machineOf("c", wide).enroll(second, "b0-db")).toMatchObject({ type: "wait", refusal: { code: "NO_OWNER" } });
+  expect(machineOf("c", wide).enroll(second, "b0-db")).toMatchObject({ type: "enrolled" });
   expect(machineOf("d", unclaimed).enroll(second)).toMatchObject({ type: "refused", refusal: { code: "NO_OWNER" } });
 });
 
