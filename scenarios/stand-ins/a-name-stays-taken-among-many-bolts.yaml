@@ -19,5 +19,5 @@ steps:
   - {at: 190s, do: enroll-with, enrollment_token: many, hostname: two.b3.example.com, via: b3}
 expect:
   - finally: {on: b66, serves: 2}
-  - finally: {on: b67, serves: 0}
-  - finally: {on: b3, serves: 0}
+  - finally: {envoy: one.b3.example.com, refused: [IDENTITY_CONFLICT]}
+  - finally: {envoy: two.b3.example.com, refused: [IDENTITY_CONFLICT]}
