@@ -1,8 +1,9 @@
 /** Real servers whose patterns overlap, and whose metrics promtool reads, with the alert rules and the dashboard. */
 import { spawnSync } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
+import { boltChecks, serverChecks } from "../../src/adapters/status/check-names.ts";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";
 import { alertRules, dashboardQueries } from "../support/prometheus.ts";
 import { cli, expectRefused, vigocli } from "../support/run-program.ts";
@@ -54,12 +55,10 @@ test("rules and dashboard name only metrics, labels and checks that exist, and t
     ([, start = "", values = ""]) => values.split("|").map((value) => `${start}"${value}"`),
   );
   expect(series.filter((one) => !metrics.includes(one))).toEqual([]);
-  // Most checks have no series while all is well, so their names are looked for in the code that makes them.
-  const files = readdirSync("src/adapters/checks").map((name) => `checks/${name}`);
-  const code = [...files, "crypto/tls-findings.ts"].map((file) => readFileSync(`src/adapters/${file}`, "utf8")).join();
+  // Most checks have no series while all is well, so their names are looked for in the list of all.
+  const known = [...serverChecks, ...boltChecks.map((check) => `${check} .+`)];
   const checks = found(/check=~?"([^"]+)"/gu).flatMap((text) => text.split("|"));
-  const literalOf = (check: string): string => (check.endsWith(".+") ? `\`${check.slice(0, -2)}\${` : `"${check}"`);
-  expect(checks.filter((check) => !code.includes(literalOf(check)))).toEqual([]);
+  expect(checks.filter((check) => !known.includes(check))).toEqual([]);
   expect(Math.min(names.length, series.length, checks.length)).toBeGreaterThan(5);
   const documented = readFileSync("docs/reference/checks.md", "utf8").match(/(?<=^\| `)Vigo\w+/gmu);
   expect(documented).toEqual([...new Set(alertRules.map(({ alert }) => alert))]);

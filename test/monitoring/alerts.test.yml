@@ -158,8 +158,93 @@ tests:
     input_series:
       - { series: 'up{job="vigo",instance="a"}', values: 0x10 }
     promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing",severity="critical"})
+        eval_time: 1m
+        exp_samples: [{ labels: '{alertname="VigoServerDown"}', value: 1 }]
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 10m
         exp_samples:
           - { labels: '{alertname="VigoServerDown"}', value: 1 }
           - { labels: '{alertname="VigoNotScraped"}', value: 1 }
+
+  - name: a server of two, a primary and a standby page only after ten minutes, with the command that helps
+    interval: 1m
+    input_series:
+      - { series: 'up{job="vigo-two",instance="a"}', values: 1x20 }
+      - { series: 'up{job="vigo-two",instance="b"}', values: 1 0x19 }
+      - { series: 'vigo_build_info{job="vigo-two",instance="a"}', values: 1x20 }
+      - { series: 'vigo_check_result{job="vigo-two",instance="a",check="peer b"}', values: _ 2x19 }
+      - { series: 'vigo_check_result{job="vigo-two",instance="a",check="isolation"}', values: _ 2x19 }
+      - { series: 'vigo_link_round_trip_seconds{job="vigo-two",instance="a",bolt="b"}', values: 0.001 stale }
+      - { series: 'vigo_nodes{job="vigo-two",instance="a",state="all"}', values: 100x20 }
+      - { series: 'vigo_nodes{job="vigo-two",instance="a",state="failed"}', values: 12x20 }
+      - { series: 'vigo_nodes{job="vigo-two",instance="b",state="all"}', values: 100 stale }
+      - { series: 'up{job="vigo-p",instance="alpha"}', values: 1 0x19 }
+      - { series: 'up{job="vigo-p",instance="beta"}', values: 1x20 }
+      - { series: 'vigo_check_result{job="vigo-p",instance="beta",check="primary alpha"}', values: 0 2x19 }
+      - { series: 'up{job="vigo-s",instance="alpha"}', values: 1x20 }
+      - { series: 'up{job="vigo-s",instance="beta"}', values: 1 0x19 }
+      - { series: 'vigo_check_result{job="vigo-s",instance="alpha",check="standby beta"}', values: 0 2x19 }
+      - { series: 'vigo_check_result{job="vigo-s",instance="alpha",check="copy"}', values: 0 1x19 }
+    promql_expr_test:
+      - {
+          expr: 'count_over_time(ALERTS{alertstate="firing",severity="critical"}[11m])',
+          eval_time: 10m,
+          exp_samples: [],
+        }
+      - expr: count by (alertname) (ALERTS{alertstate="firing",severity="critical"})
+        eval_time: 11m
+        exp_samples: [{ labels: '{alertname="VigoBoltDead"}', value: 4 }]
+    alert_rule_test:
+      - alertname: VigoBoltDead
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { job: vigo-two, check: peer b, severity: critical }
+            exp_annotations:
+              summary: The peer b has been out of reach for ten minutes.
+              description: >-
+                Start it. If it stays down, run vigocli spanner bolt drain b --dead, or vigocli server promote b if it has a
+                standby.
+          - exp_labels: { job: vigo-two, check: isolation, severity: critical }
+            exp_annotations:
+              summary: A bolt of vigo-two has heard no other for ten minutes.
+              description: vigocli doctor says which bolts are silent, and what helps.
+          - exp_labels: { job: vigo-p, check: primary alpha, severity: critical }
+            exp_annotations:
+              summary: The primary alpha has been out of reach for ten minutes.
+              description: Start it. If it stays down, run vigocli server promote alpha on its standby.
+          - exp_labels: { job: vigo-s, check: standby beta, severity: critical }
+            exp_annotations:
+              summary: The standby beta has been out of reach for ten minutes.
+              description: Start it. If it is lost, run vigocli peer remove beta.
+
+  - name: a vacant bolt that is off for hours only warns
+    interval: 1m
+    input_series:
+      - { series: 'up{job="vigo",instance="a"}', values: 1x180 }
+      - { series: 'up{job="vigo",instance="b"}', values: 1 0x179 }
+      - { series: 'vigo_build_info{job="vigo",instance="a"}', values: 1x180 }
+      - { series: 'vigo_check_result{job="vigo",instance="a",check="drain of b"}', values: 0x59 1x120 }
+    promql_expr_test:
+      - expr: count by (alertname, severity) (count_over_time(ALERTS[3h]) and on (alertstate) ALERTS{alertstate="firing"})
+        eval_time: 3h
+        exp_samples:
+          - { labels: '{alertname="VigoServerDown",severity="warning"}', value: 1 }
+          - { labels: '{alertname="VigoCheckWarns",severity="warning"}', value: 1 }
+
+  - name: a failed disk of a peer, waiting writes and a spanner that takes no machines page at once, and once
+    interval: 1m
+    input_series:
+      - { series: 'vigo_build_info{job="vigo",instance="a"}', values: 1x20 }
+      - { series: 'vigo_check_result{job="vigo",instance="a",check="peer b"}', values: 2x20 }
+      - { series: 'vigo_link_round_trip_seconds{job="vigo",instance="a",bolt="b"}', values: 0x20 }
+      - { series: 'vigo_check_result{job="vigo",instance="a",check="copy"}', values: 2x20 }
+      - { series: 'vigo_check_result{job="vigo",instance="a",check="service"}', values: 2x20 }
+    promql_expr_test:
+      - expr: &critical count by (alertname, check) (ALERTS{alertstate="firing",severity="critical"})
+        eval_time: 1m
+        exp_samples: &at-once
+          - { labels: '{alertname="VigoPeerDiskFailed",check="peer b"}', value: 1 }
+          - { labels: '{alertname="VigoCheckFailed",check="copy"}', value: 1 }
+          - { labels: '{alertname="VigoCheckFailed",check="service"}', value: 1 }
+      - { expr: *critical, eval_time: 20m, exp_samples: *at-once }

@@ -1,6 +1,6 @@
 /**
  * `npm run test:alerts`: a real Prometheus scrapes three real bolts with the rules as they ship, waiting times included. The
- * fleet is healthy at first, and then has ten incidents. It needs root, for a small disk and for strace.
+ * fleet is healthy at first, and then has eleven incidents. It needs root, for a small disk and for strace.
  */
 import { execFileSync, spawn } from "node:child_process";
 import { closeSync, mkdirSync, openSync, readFileSync, rmSync, statfsSync, writeFileSync, writeSync } from "node:fs";
@@ -87,10 +87,10 @@ function rotDatabase({ dataDir }: TrialServer): void {
   }
 }
 
-/** Every sync of every thread of the server waits for an hour. */
-function hangDisk({ pid }: TrialServer): void {
-  const delay = ["-e", "trace=fsync,fdatasync", "-e", "inject=fsync,fdatasync:delay_enter=3600s"];
-  const strace = spawn("strace", ["-f", "-p", String(pid), ...delay], { stdio: "ignore" });
+/** Does this to every sync of every thread of the server. */
+function spoilSyncs({ pid }: TrialServer, how: "delay_enter=3600s" | "error=EIO"): void {
+  const injection = ["-e", "trace=fsync,fdatasync", "-e", `inject=fsync,fdatasync:${how}`];
+  const strace = spawn("strace", ["-f", "-p", String(pid), ...injection], { stdio: "ignore" });
   onTestFinished(() => void strace.kill("SIGKILL"));
 }
 
@@ -112,7 +112,7 @@ async function expectAlerts(query: Query, wanted: readonly string[], incidents: 
 }
 
 test(
-  "a healthy fleet fires no alert and fills the dashboard, and each of ten incidents fires its own",
+  "a healthy fleet fires no alert and fills the dashboard, and each of eleven incidents fires its own",
   longTest,
   async () => {
     const fleet = await startBolts();
@@ -158,11 +158,16 @@ test(
       // Reading a database from its disk takes room for a copy.
       rmSync(join(north.folder, "filler"));
       rotDatabase(north);
-      hangDisk(west);
+      spoilSyncs(west, "delay_enter=3600s");
     });
-    await expectAlerts(query, ["VigoServerDown north", "VigoBoltDead peer north"], async () => {
+    await expectAlerts(query, ["VigoPeerDiskFailed peer north"], async () => spoilSyncs(north, "error=EIO"));
+    await expectAlerts(query, ["VigoServerDown north"], async () => {
       await north.end("SIGKILL");
     });
+    // A bolt that is down has ten minutes to come back, which alerts.test.yml lets pass.
+    const ofNorth = 'ALERTS{check="peer north"} or ALERTS{alertname="VigoServerDown"}';
+    const states = (await query(ofNorth)).map((one) => `${one["alertname"]} ${one["severity"]} ${one["alertstate"]}`);
+    expect(states.toSorted()).toEqual(["VigoBoltDead critical pending", "VigoServerDown warning firing"]);
     // Minutes of scrapes have not stopped the server whose disk hangs.
     expect(await query('min_over_time(up{instance="west"}[3m]) == 1')).toHaveLength(1);
   },

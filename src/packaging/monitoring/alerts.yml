@@ -5,13 +5,20 @@
 groups:
   - name: vigo
     rules:
+      # Prometheus cannot know that a server is drained. While another one answers, that one says whether it is missed.
       - alert: VigoServerDown
-        expr: up == 0 and on (job) (up{job=~"vigo.*"} or vigo_build_info)
+        expr: up == 0 and on (job) (up{job=~"vigo.*"} or vigo_build_info) and on (job) up == 1
         for: 1m
-        labels: { severity: critical }
-        annotations:
+        labels: { severity: warning }
+        annotations: &server-down
           summary: "{{ $labels.instance }} does not answer Prometheus."
           description: "Run vigocli doctor there. If it is well, the targets page of Prometheus says why, such as a token that has ended."
+
+      - alert: VigoServerDown
+        expr: up == 0 and on (job) (up{job=~"vigo.*"} or vigo_build_info) unless on (job) up == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations: *server-down
 
       - alert: VigoNotScraped
         expr: absent(vigo_build_info)
@@ -21,13 +28,35 @@ groups:
           summary: "Prometheus has metrics of no Vigo server."
           description: "Look at its targets page. Until this ends, no check of Vigo fires an alert."
 
-      - alert: VigoBoltDead
-        expr: max by (job, check) (vigo_check_result{check=~"peer .+"}) == 2
+      # The check of a peer fails in spite of a link if the peer's disk takes no writes. A link has a round trip.
+      - alert: VigoPeerDiskFailed
+        expr: >-
+          max by (job, check) (vigo_check_result{check=~"peer .+"} == 2
+          and on (job, instance, check) label_replace(vigo_link_round_trip_seconds, "check", "peer $1", "bolt", "(.+)"))
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "Other bolts report that {{ $labels.check }} cannot be reached or takes no writes."
-          description: "vigocli spanner status; vigocli doctor on that bolt."
+          summary: "Other bolts report that {{ $labels.check }} takes no writes."
+          description: "vigocli doctor on that bolt."
+
+      # Ten minutes let a host reboot. No check fails for a bolt that is drained or declared dead, and has no machine.
+      - alert: VigoBoltDead
+        expr: >-
+          max by (job, check) (vigo_check_result{check=~"peer .+|primary .+|standby .+|isolation"}) == 2
+          unless on (job, check) ALERTS{alertname="VigoPeerDiskFailed", alertstate="firing"}
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: >-
+            {{ if eq $labels.check "isolation" }}A bolt of {{ $labels.job }} has heard no other
+            {{- else }}The {{ $labels.check }} has been out of reach{{ end }} for ten minutes.
+          description: >-
+            {{ $name := reReplaceAll "^\\S+ ?" "" $labels.check -}}
+            {{ if eq $labels.check "isolation" }}vigocli doctor says which bolts are silent, and what helps.
+            {{- else if match "^primary " $labels.check }}Start it. If it stays down, run vigocli server promote {{ $name }} on its standby.
+            {{- else if match "^standby " $labels.check }}Start it. If it is lost, run vigocli peer remove {{ $name }}.
+            {{- else }}Start it. If it stays down, run vigocli spanner bolt drain {{ $name }} --dead, or vigocli server promote {{ $name }} if it has a standby.
+            {{- end }}
 
       - alert: VigoMemberListsDiffer
         expr: count by (job) (count by (job, digest) (vigo_roster_digest)) > 1
@@ -45,8 +74,11 @@ groups:
           summary: "The standby of {{ $labels.instance }} lacks writes, which a failover would lose."
           description: "vigocli peer status on both servers."
 
+      # A bolt that reboots keeps its last counts, or the share would be that of the other bolts alone.
       - alert: VigoFleetFailing
-        expr: sum by (job) (vigo_nodes{state=~"failed|degraded"}) / sum by (job) (vigo_nodes{state="all"}) > 0.1
+        expr: >-
+          sum by (job) (last_over_time(vigo_nodes{state=~"failed|degraded"}[15m]))
+          / sum by (job) (last_over_time(vigo_nodes{state="all"}[15m])) > 0.1
         for: 1m
         labels: { severity: critical }
         annotations:
