@@ -92,7 +92,7 @@ export type Scenario = {
   /** States that have to hold, and bounds on figures. */ readonly expect?: ReadonlyArray<Expectation>;
   /** The run may pass although steps are refused or never happen, and without a judged end. */ readonly allow_refusals?: boolean;
   /** How long everything is left alone after the last step. */ readonly settle?: string;
-  /** Steps that an operator takes in turn after the run has settled. Each has to work. */ readonly exercise?: ReadonlyArray<"repair" | "list" | "enroll" | "publish" | "push" | "drain" | "remove" | "doctor">;
+  /** Steps that an operator takes in turn after the run has settled. Each has to work. */ readonly exercise?: ReadonlyArray<"repair" | "list" | "enroll" | "publish" | "push" | "drain" | "away" | "back" | "remove" | "doctor">;
   /** It holds several disasters, so only what must survive those is judged, and the exercise if it can be. */ readonly pile_up?: boolean;
 };
 

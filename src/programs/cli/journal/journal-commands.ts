@@ -9,7 +9,7 @@ import { journalLimits } from "../../../core/protocol/journal.ts";
 import { eventWords, orderWords, whyNoResult, whyNoVerb } from "../../admin-api/questions/journal-words.ts";
 import type { EntryJson } from "../../admin-api/verbs/journal.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
-import { attach, attachList, attachLongRunning, isTemporary, missingIn, unanswered, withExample } from "../actions.ts";
+import { attach, attachList, attachLongRunning, isTemporary, missingIn, unread, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { CatchingUp, liveIn, type ReadSince } from "./catching-up.ts";
 import { limitOf, noteMoreRows, readPages, type PagedList } from "../pages.ts";
@@ -166,7 +166,7 @@ function addList(command: Command, verb: ListVerb, host: CliHost): void {
 
 function whyPartial(page: Answer<"events">): Refused {
   const silent = missingIn(page);
-  if (silent.length > 0) return unanswered(silent);
+  if (silent.length > 0) return unread(silent);
   const message = "A bolt that may hold a copy of another bolt's journal did not answer.";
   return new Refused({ code: "ANSWERS_MISSING", message, next: "vigocli doctor" });
 }
@@ -273,7 +273,7 @@ async function verifyJournals(session: Session, options: FilterOptions & FileOpt
         "Otherwise, treat the server as compromised",
     });
   }
-  if (named("missing").length > 0) throw unanswered(named("missing"));
+  if (named("missing").length > 0) throw unread(named("missing"));
   if (complete) return;
   const message = "A bolt that may hold the newest hash of this journal did not answer.";
   throw new Refused({ code: "ANSWERS_MISSING", message, next: "vigocli doctor" });

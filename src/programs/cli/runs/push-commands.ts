@@ -22,6 +22,7 @@ import type { CliHost } from "../host.ts";
 import { refusalIn, type Answer, type Session } from "../session.ts";
 import { envoyNames, nameForOrder } from "../envoys/envoy-names.ts";
 import { notePaused } from "../pauses/pause-commands.ts";
+import { silentAdvice } from "../../../core/protocol/silent-advice.ts";
 
 export interface Outputs {
   readonly "envoys push": PushedJson;
@@ -158,7 +159,7 @@ function throwIfPartial({ report, missing }: Pick<Pushed, "report" | "missing">)
   if (missing.length > 0) {
     const value = missing.map(({ name, why }) => `${name} (${why})`).join(", ");
     const message = `The push may not have reached the envoys of bolts that did not answer: ${value}.`;
-    throw new Refused({ code: "ANSWERS_MISSING", message, value, next: "vigocli spanner status" });
+    throw new Refused({ code: "ANSWERS_MISSING", message, value, next: silentAdvice(missing.map(({ name }) => name)) });
   }
   if (report.unknown.length === 0) return;
   const value = report.unknown.join(", ");

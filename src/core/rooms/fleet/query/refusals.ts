@@ -2,6 +2,7 @@
 import type { EnvoySource } from "../../../protocol/envoys.ts";
 import type { RunQuery } from "../../../protocol/runs.ts";
 import type { Refusal } from "../../../kernel/refusal.ts";
+import { silentAdvice } from "../../../protocol/silent-advice.ts";
 
 export const busy: Refusal = {
   code: "BUSY",
@@ -79,7 +80,7 @@ export function envoyUnknown(text: string, silent: readonly string[]): Refusal {
     code: "ANSWERS_MISSING",
     message: `No bolt that answered serves such an envoy; ${silent.join(", ")} did not answer.`,
     value: text,
-    next: "vigocli spanner status",
+    next: silentAdvice(silent),
   };
 }
 

@@ -323,7 +323,7 @@ export function returnUnreachable(name: string): Refusal {
   return {
     code: "UNREACHABLE",
     message: `Server ${name} must confirm its own return, but it cannot be reached from here.`,
-    next: `on that server, run vigocli spanner bolt return ${name}`,
+    next: `start vigosrv on ${name}, or repair the link. Then run vigocli spanner bolt activate ${name}`,
     retryAfterS: 10,
   };
 }
