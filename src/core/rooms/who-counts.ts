@@ -1,7 +1,7 @@
 /**
  * Says how each bolt counts, so that nothing else decides whom to wait for.
  *
- *   a member is                 takes machines   orders and checks   questions about machines   what only its disk has
+ *   a member is                 takes machines   orders              questions and checks       what only its disk has
  *   active                      yes              miss it             miss it                    misses it
  *   draining, with machines     no               miss it             miss it                    misses it
  *   dead, with machines         no               do without it       miss it                    misses it
@@ -50,7 +50,7 @@ export function waitingPrimaries(bolt: BoltId, { roster, self, copy }: Omit<Coun
   });
 }
 
-/** Whether orders and checks miss this bolt while it is silent. */
+/** Whether orders miss this bolt while it is silent. */
 export function isInService(bolt: BoltId, world: Counting): boolean {
   return !isLost(world.roster.view(), bolt) && !isVacant(bolt, world);
 }
