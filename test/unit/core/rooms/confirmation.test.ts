@@ -182,7 +182,7 @@ test.each([
   { lacks: "a row", buckets: [], digest: "cd".repeat(16), code: "BOLT_CUT_OFF" },
 ])("BO-104 a dead bolt publishes and returns only after a second opinion: it lacks $lacks", (peer) => {
   const { harness, own, other } = deadAmong("ab");
-  const view = { digest: peer.digest ?? own.machine.roster.digest().slice(0, 32) };
+  const view = { digest: peer.digest ?? own.machine.roster.digest().slice(0, 32), level: 99 };
   harness.responders.set(other.id, ({ request, end }) => {
     if (request.type === "removal-digests") end({ ok: true, reply: { ...request, ...peer, isChecked: true } });
     if (request.type === "peer-view") end({ ok: true, reply: { type: "peer-view", view } });
