@@ -1,5 +1,5 @@
 name: a drained bolt goes off
-about: b3 is drained, and later stopped for good. Its machines that are off come back after half an hour, and the drain ends only then.
+about: b3 is drained, and later stopped for good. Its machines that are off come back after half an hour.
 extends: fleet.yaml
 steps:
   - {at: 10m, do: drain, on: b1, bolt: b3}

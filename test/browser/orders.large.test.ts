@@ -194,7 +194,7 @@ test("a drain is planned, paused, resumed, followed by another admin, and undone
   await ann.confirm("0 moved");
   agent.signal("SIGCONT");
   await Promise.all([ann.sees("1 moved"), bob.sees("1 moved"), expectServedBy("north")]);
-  await ann.order("Activate", "It accepts envoys again");
+  await ann.order("Activate", "accepts envoys again");
   await expectSaid("spanner rebalance-status", /north +west +1/u);
   await ann.visit("/spanner");
   await ann.begin("Stop rebalance");

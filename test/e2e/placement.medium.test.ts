@@ -29,7 +29,7 @@ test("PL-10 PL-11 PL-16 PL-19 DR-1 T38 a dead bolt, its return, a reassign, a dr
   await expect.poll(served, timeout).toEqual([1, 2, 0]);
 
   await west.end("SIGKILL");
-  expect(await told(north, "drain", { bolt: "west" })).toBe("UNREACHABLE");
+  expect(await told(north, "drain", { bolt: "west" })).toBe("NO_ANSWER");
   // It counts as dead once it was silent for long enough.
   await expect.poll(() => told(north, "takeover", { bolt: "west" }), timeout).toBe("fenced");
   await expect.poll(async () => ((await served())[0] ?? 0) + ((await served())[2] ?? 0), timeout).toBe(3);

@@ -132,7 +132,7 @@ describe.skipIf(!canFollowGuides)("the guides", () => {
     await expect.poll(() => east("vigocli envoys list --source fanout"), { interval: 2_000 }).toContain("online");
     for (const part of ["Before you begin", "A first staged publish", "After a halt"])
       await site.follow("policy/rollouts.md", { part, on: "east" });
-    await site.follow("operating/moving-envoys.md", { part: "Empty a bolt for maintenance", on: "east" });
+    await site.follow("operating/moving-envoys.md", { part: "Patch a server", on: "east" });
   });
 
   test("a spanner with a standby and two machines needs no IPv4", longTest, async () => {

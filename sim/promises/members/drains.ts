@@ -1,6 +1,6 @@
 /**
- * Checks drains (P7, P2). A bolt that is called drained has no machine that depends on it. The state that a drain shows
- * is one that its orders allow, also after restarts, and a drain that nothing holds up comes to its end.
+ * Checks drains (P7, P2). A bolt that is called drained has no machine that depends on it: one that
+ * checks in there, or knows no other bolt. The state that a drain shows is one that its orders allow, also after restarts, and a drain that nothing holds up comes to its end.
  */
 import type { Placement } from "../../../src/core/fleet-model/placement.ts";
 import type { MoveReport } from "../../../src/core/protocol/moves.ts";
@@ -21,6 +21,10 @@ import { hasGotBack } from "../trouble/restores.ts";
 interface Held {
   readonly placement: Placement | null;
   readonly servedUs: number;
+}
+
+function knowsOtherBolt({ saved }: SimEnvoy, { id }: SimProcess): boolean {
+  return saved?.fallback?.message.endpoints.some(({ bolt }) => bolt !== id) === true;
 }
 
 export class DrainsJudge implements Judge {
@@ -98,7 +102,7 @@ export class DrainsJudge implements Judge {
     );
   }
 
-  /** Every machine that knows no other bolt as its own is left or under way. So a drained bolt has none. */
+  /** Every machine that needs this bolt is left or awaited. So a drained bolt has none. */
   #judgeCounts(
     server: SimProcess,
     { state, left, underway, unawaited = 0 }: MoveReport,
@@ -110,10 +114,10 @@ export class DrainsJudge implements Judge {
     if (!this.#views.isSmallWorld() || !this.#scene.judges("P7 a drained bolt has no twin", isAlone)) return;
     const counted = state === "drained" ? 0 : left + underway - unawaited;
     if (held.size <= counted) return;
-    // Nobody waits for an ephemeral machine that is offline.
+    // Nobody waits for a machine that is offline, if it is ephemeral or will find another bolt.
     const dueMs = (world.loop.nowUs - server.config.checkinUs) / 1_000;
     const isAwaited = (envoy: SimEnvoy): boolean =>
-      !envoy.isEphemeral || (envoy.isUp() && (envoy.servedMs ?? 0) > dueMs);
+      (envoy.isUp() && (envoy.servedMs ?? 0) > dueMs) || (!envoy.isEphemeral && !knowsOtherBolt(envoy, server));
     const machines = [...held].flatMap(([envoy, { placement }]) =>
       envoy.placement() === placement && isAwaited(envoy) && this.#placements.dependsOnOwner(envoy) ? envoy : [],
     );

@@ -59,7 +59,7 @@ export function drainHeading(report: Report, name: string): readonly HeadingLine
     ["to go", countText(left, "envoy")],
     ["under way", countText(underway, "envoy")],
   ];
-  if (unawaited !== undefined) lines.push(["not awaited", countText(unawaited, "offline ephemeral envoy")]);
+  if (unawaited !== undefined) lines.push(["not awaited", countText(unawaited, "offline envoy")]);
   const refused = stragglers.filter(({ why }) => why !== notArrived);
   for (const { hostname, why } of refused.slice(0, stragglersShown)) lines.push(["straggler", `${hostname}: ${why}`]);
   if (refused.length > stragglersShown)

@@ -57,12 +57,14 @@ export interface MoveReport {
   readonly left: number;
   /** Envoys that were handed over and have not arrived. */
   readonly underway: number;
-  /** Those of them that are ephemeral and offline, and so will most likely never arrive; left out without any. */
+  /** Those of them that are offline and are not waited for; left out without any. */
   readonly unawaited?: number;
   /** The number of envoys that the drain began with. */
   readonly began?: number;
   /** The targets of the envoys that have yet to move, by reason. */
   readonly plan: readonly { readonly to: BoltId; readonly reason: MoveReason; readonly envoys: number }[];
+  /** The bolts where further envoys belong, and that `policy.accept` leaves out; left out without any. */
+  readonly barred?: readonly BoltId[];
   /** Envoys whose hand-over was refused, with the code, then those with `notArrived`; at most 100. */
   readonly stragglers: readonly { readonly envoy: EnvoyId; readonly hostname: Hostname; readonly why: string }[];
 }

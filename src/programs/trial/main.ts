@@ -171,8 +171,7 @@ Change what all of them get, in ${stacks}, and publish it:
 Move machines from server to server, and back:
   ${npx}vigocli spanner bolt reassign web1.west.example.com --from west --to north
   ${npx}vigocli spanner bolt drain east --wait
-  ${npx}vigocli spanner bolt activate east
-  ${npx}vigocli spanner rebalance --wait
+  ${npx}vigocli spanner bolt activate east --wait
   ${npx}vigocli spanner bolt reassign web1.west.example.com --from north --to west
 Enroll one more, at any server; north owns its name:
   ${npx}vigocli envoys token create '*.north.example.com' > ${token}

@@ -64,7 +64,7 @@ export function Drain({ bolt }: { bolt: BoltJson }): JSX.Element {
         }
         basis={
           state === "drained"
-            ? `All envoys have arrived. ${name} accepts none until you activate it.`
+            ? `${name} can be switched off. It accepts no envoys until you activate it.`
             : `Runs on ${name}, and continues if you close this page or ${name} restarts.`
         }
         acts={nextSteps[state].map((verb) => (

@@ -70,6 +70,7 @@ export const moveReport: Codec<MoveReport, wire.MoveReply> = codec(wire.MoveRepl
   unawaited: optional(uint32),
   began: optional(uint32),
   plan: list(share, sharesMax),
+  barred: absentIfEmpty(list(boltId), []),
   stragglers: list(straggler, drainLimits.stragglers),
 });
 

@@ -9,6 +9,7 @@ import {
 } from "../../protocol/status.ts";
 import { codec, named, type Codec } from "../codec.ts";
 import {
+  absentIfEmpty,
   anyBytes,
   between,
   clamped,
@@ -64,6 +65,7 @@ export const peerView: Codec<PeerView, wire.Sight> = codec(wire.SightSchema, {
   policy: nullable(servedPolicy),
   level: clamped(uint32, 1, Infinity),
   bolts: list(boltView),
+  occupied: absentIfEmpty(list(boltId), []),
   fetching: optional(filesProgress),
 });
 

@@ -79,14 +79,17 @@ const movesSchema = z
     unawaited: z
       .number()
       .exactOptional()
-      .describe("Those under way that are ephemeral and offline. No move waits for them."),
+      .describe("Those under way that are offline, and that the move does not wait for."),
     began: z.number().exactOptional().describe("The number of envoys that a drain began with, where that is known."),
     plan: z
       .array(z.object({ to: z.string(), reason: z.enum(["ordered", "pattern", "spread", "pin"]), envoys: z.number() }))
       .describe("Where the envoys that are left would go, by target and reason."),
+    barred: strings
+      .exactOptional()
+      .describe("The bolts where further envoys belong, and that `policy.accept` leaves out."),
     stragglers: z
       .array(z.object({ envoy: z.string(), hostname: z.string(), why: z.string() }))
-      .describe("Envoys whose hand-over was refused, with the code, then those that did not arrive; at most 100."),
+      .describe("Envoys whose hand-over was refused, with the code, then those that are awaited; at most 100."),
   })
   .meta({ id: "Moves", description: "The progress of a drain or a rebalance at one bolt." });
 export type MovesJson = Json<typeof movesSchema>;

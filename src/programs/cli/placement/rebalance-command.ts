@@ -6,7 +6,6 @@ import type { Column, HeadingLine, Listing } from "../../../adapters/terminal/li
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
 import { drainLimits, awaitedIn } from "../../../core/protocol/moves.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
-import { Refused } from "../../../adapters/os/refused.ts";
 import {
   asMutation,
   attachList,
@@ -15,25 +14,23 @@ import {
   dryRunLine,
   dryRunNote,
   showReport,
-  watch,
   withExample,
   type DryRunFields,
   type MutationOptions,
 } from "../actions.ts";
 import { reasonTexts } from "../../../adapters/terminal/drain-listing.ts";
-import type { Answer, Session } from "../session.ts";
+import type { Session } from "../session.ts";
 import { Preview } from "../members/preview.ts";
 import { askStatus } from "../members/status.ts";
 import type { CliHost } from "../host.ts";
 import { rateOf } from "../option-values.ts";
-import { offlineMoversNote } from "./offline-movers.ts";
+import { followRebalance, requireParts, type Rebalance } from "./follow.ts";
 
 export interface Outputs {
-  readonly "spanner rebalance": Pick<Answer<"rebalance">, "bolts" | "complete"> & Partial<DryRunFields>;
-  readonly "spanner rebalance-status": Pick<Answer<"rebalance">, "bolts" | "complete">;
+  readonly "spanner rebalance": Rebalance & Partial<DryRunFields>;
+  readonly "spanner rebalance-status": Rebalance;
 }
 
-type Rebalance = Answer<"rebalance">;
 type Share = NonNullable<Rebalance["bolts"][number]["report"]>["plan"][number] & { readonly from: string };
 
 interface RebalanceOptions extends MutationOptions {
@@ -46,7 +43,9 @@ export function addRebalance(spanner: Command, host: CliHost): void {
   const command = asMutation(
     spanner
       .command("rebalance")
-      .description("Move misplaced envoys to where pins and patterns have them: after activate, a pin, or a new bolt.")
+      .description(
+        "Move misplaced envoys to where pins and patterns have them: after a pin, new patterns or a new bolt.",
+      )
       .option("--rate <n/s>", "hand-overs that each bolt begins a second", rateOf, drainLimits.perSDefault)
       .option("--wait", "wait until all envoys have arrived, or until --timeout", false)
       .option("--stop", "stop a rebalance under way: envoys that moved stay where they are", false),
@@ -66,7 +65,7 @@ export function addRebalance(spanner: Command, host: CliHost): void {
     if (before !== null && isNoRebalance(before)) session.note(noRebalanceText);
     else if (!dryRun) session.note(before === null ? orderedText(answer) : stoppedText(before));
     if (!stop) await noteUnowned(session);
-    requireComplete(answer);
+    requireParts(answer);
   });
   const statusCommand = spanner
     .command("rebalance-status")
@@ -75,7 +74,7 @@ export function addRebalance(spanner: Command, host: CliHost): void {
   attachList(statusCommand, host, async (session) => {
     const answer = await session.ask("rebalance-status", {});
     showReport(session, listingOf(answer, await askStatus(session)));
-    requireComplete(answer);
+    requireParts(answer);
   });
 }
 
@@ -106,48 +105,11 @@ function movedTexts({ bolts }: Rebalance, status: StatusJson): readonly string[]
   });
 }
 
-/**
- * Waits until no bolt is moving envoys any more. Throws `Refused` if the wait ends earlier, or a bolt did not take
- * part.
- */
 async function follow(session: Session, ordered: Rebalance, moved: readonly string[]): Promise<void> {
-  let last: Rebalance | undefined;
-  const noteOffline = offlineMoversNote(session);
-  const ended = await watch(
-    session,
-    async () => {
-      last = await session.ask("rebalance-status", {});
-      const status = await askStatus(session);
-      showReport(session, listingOf(last, status));
-      noteOffline(totalOf(last), status);
-    },
-    { isShown: session.options.watch, isOver: () => last !== undefined && isOver(last) },
-  );
-  const { left, underway } = last === undefined ? { left: 0, underway: 0 } : totalOf(last);
-  if (ended === "over" && last !== undefined) {
-    requireComplete(last);
-    // A bolt that has refused the order still answers for its status.
-    if (left > 0) requireComplete(ordered);
-    if (left === 0) for (const text of moved) session.note(text);
-    session.note(endText(last));
-    return noteUnowned(session);
-  }
-  const code = ended === "timed out" ? "TIMEOUT" : "DRAIN_UNDER_WAY";
-  const message = `The rebalance continues in the background, with ${countText(left + underway, "envoy")} still to arrive.`;
-  throw new Refused({ code, message, next: "vigocli spanner rebalance-status" });
-}
-
-function endText(last: Rebalance): string {
-  if (totalOf(last).left > 0)
-    return "The rebalance was stopped, or more envoys became misplaced while it ran. To move them, run it again.";
-  const kept = last.bolts.filter(({ report }) => report?.stragglers.some(({ why }) => why === "BOLT_NOT_ACCEPTED"));
-  if (kept.length === 0) return "No envoy is left to move.";
-  const names = kept.map(({ name }) => name).join(", ");
-  return `Some envoys stay on ${names}, whose policy.accept leaves out the bolt where they belong. To see them, run vigocli spanner rebalance-status`;
-}
-
-function isOver({ bolts }: Rebalance): boolean {
-  return bolts.every(({ report }) => report === null || (report.state !== "rebalancing" && awaitedIn(report) === 0));
+  const show = async (last: Rebalance): Promise<void> => showReport(session, listingOf(last, await askStatus(session)));
+  await followRebalance(session, ordered, { title: "rebalance", next: "vigocli spanner rebalance-status", show });
+  for (const text of [...moved, "No envoy is left to move."]) session.note(text);
+  await noteUnowned(session);
 }
 
 function totalOf({ bolts }: Rebalance): { readonly left: number; readonly underway: number } {
@@ -158,13 +120,6 @@ function totalOf({ bolts }: Rebalance): { readonly left: number; readonly underw
     underway += report === null ? 0 : awaitedIn(report);
   }
   return { left, underway };
-}
-
-function requireComplete({ bolts, complete }: Rebalance): void {
-  if (complete) return;
-  const names = bolts.flatMap(({ name, missing }) => (missing === null ? [] : [`${name} (${missing})`]));
-  const message = `${countText(names.length, "bolt")} did not take part.`;
-  throw new Refused({ code: "ANSWERS_MISSING", message, value: names.join(", "), next: "vigocli spanner status" });
 }
 
 function listingOf(answer: Rebalance, status: StatusJson, more: object = {}): Listing<Share> {

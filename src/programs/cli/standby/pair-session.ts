@@ -6,6 +6,7 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { reloadCommand } from "../../../adapters/status/finding.ts";
 import type { PairJson } from "../../../adapters/status/pair-json.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
+import { silenceMsMax } from "../../../core/driver/silence.ts";
 import type { Refusal, RefusalCode } from "../../../core/kernel/refusal.ts";
 import type { Action } from "../actions.ts";
 import { refusalIn, type Session } from "../session.ts";
@@ -44,6 +45,31 @@ export async function awaitBriefly(
     if (await host.pause(pauseMs)) continue;
     const message = "The wait was interrupted. What the command has already ordered stays in effect.";
     throw new Refused({ code: "TIMEOUT", message, next: "to see the present state, run vigocli doctor" });
+  }
+}
+
+/** The tries last five seconds longer than a stream to a dead server stays open, however far away it is. */
+const retriesMs = silenceMsMax + 5_000;
+const temporaryCodes: ReadonlySet<RefusalCode> = new Set([
+  "NOT_DEAD",
+  "BUSY",
+  "UNREACHABLE",
+  "NO_ANSWER",
+  "BOLT_CUT_OFF",
+]);
+
+/** Repeats a request for some seconds while it is refused for now, as it is right after a power cut or a start. */
+export async function askWithRetries<Result>(session: Session, ask: () => Promise<Result>): Promise<Result> {
+  const untilMs = performance.now() + retriesMs;
+  for (let tries = 1; ; tries++) {
+    try {
+      return await ask();
+    } catch (caught) {
+      const { code, retryAfterS } = refusalIn(caught);
+      const hasTime = tries * pauseMs < retriesMs && performance.now() < untilMs;
+      const mayPass = temporaryCodes.has(code) && retryAfterS !== undefined && hasTime;
+      if (!mayPass || !(await session.host.pause(pauseMs))) throw caught;
+    }
   }
 }
 

@@ -45,24 +45,43 @@ function about({ id, name }: BoltJson, words: string) {
   };
 }
 
-const stays = "It will accept envoys again. Those that have moved stay there; rebalance to move them back.";
+const stays = "Envoys that have moved stay there, until you choose Rebalance on the page of the bolts.";
 /** By verb: the label of its button, what its preview says, and what is said when it is done. */
 const steps = {
   "drain-pause": ["Pause", "Envoys that are moving will arrive, and no others will start.", "The drain is paused."],
   "drain-resume": ["Resume", "The drain will go on.", "The drain goes on."],
-  "drain-cancel": ["Cancel drain", stays, "The drain is canceled."],
-  activate: ["Activate", stays, "It accepts envoys again."],
+  "drain-cancel": ["Cancel drain", `The drain will end. ${stays}`, "The drain is canceled."],
+  activate: ["Activate", `The drain will end. ${stays}`, "The drain is ended."],
 } as const;
 
 export function drainStep(bolt: BoltJson, verb: keyof typeof steps): OrderDefinition<keyof typeof steps> {
   const [label, will, done] = steps[verb];
   return {
-    ...about(bolt, verb),
+    ...about(bolt, verb === "activate" ? "activate --no-move" : verb),
     verb,
     label,
     preview: ({ report }) => `${bolt.name} has ${countText(report.left, "envoy")}. ${will}`,
-    done: () => done,
+    done: () =>
+      verb === "activate" || verb === "drain-cancel" ? <WayBack of={bolt} ended="draining" said={done} /> : done,
   };
+}
+
+/** After an order that has ended one of the two states, the next step that `vigocli spanner bolt activate` would take. */
+function WayBack({ of, ended, said }: { of: BoltJson; ended: "draining" | "fenced"; said: string }): JSX.Element {
+  const [other, step] = ended === "fenced" ? (["draining", "Activate"] as const) : (["fenced", "Return"] as const);
+  if (of.marks.includes(other)) {
+    return (
+      <>
+        {said} {of.name} is still {other}, so also choose {step} on <a href={boltPath(of)}>its page</a>.
+      </>
+    );
+  }
+  return (
+    <>
+      {said} {of.name} accepts envoys again. To move its envoys back, choose Rebalance under{" "}
+      <a href="/spanner">Bolts</a>.
+    </>
+  );
 }
 
 export function isSilent({ marks }: BoltJson): boolean {
@@ -89,7 +108,7 @@ function lift(bolt: BoltJson): OrderDefinition<"return"> {
     verb: "return",
     label: "Return",
     preview: () => `The fence of ${bolt.name} will be lifted. ${stays}`,
-    done: () => `${bolt.name} accepts envoys again.`,
+    done: () => <WayBack of={bolt} ended="fenced" said="The fence is lifted." />,
   };
 }
 

@@ -5,7 +5,6 @@ import type { EnvoyId } from "../../../../src/core/kernel/id.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import type { MoveReport } from "../../../../src/core/protocol/moves.ts";
 import { east, genesis, json, runAt, statusAnswer, west, type Answers } from "../../../support/cli-world.ts";
-import { noEnvoys } from "../../../../src/core/protocol/fleet.ts";
 
 const envoy = "e7".repeat(32) as EnvoyId;
 const hostname = "db1.west.example.com" as Hostname;
@@ -110,8 +109,8 @@ test("a server that restarts does not end the waiting", async () => {
   expect((await runAt("spanner bolt drain west-1 --wait", ready, on)).code).toBe(0);
 });
 
-test("pause, resume, cancel and activate are orders to that bolt", async () => {
-  for (const verb of ["drain-pause", "drain-resume", "drain-cancel", "activate"] as const) {
+test("pause, resume and cancel are orders to that bolt", async () => {
+  for (const verb of ["drain-pause", "drain-resume", "drain-cancel"] as const) {
     const { code, asked, out } = await runAt(`spanner bolt ${verb} west-1 --dry-run`, looks());
     expect(code).toBe(0);
     expect(asked[0]).toEqual({ verb, input: { bolt: "west-1", dryRun: true } });
@@ -197,13 +196,14 @@ test("pins are set, shown with what they mean now, and taken away", async () => 
 });
 
 test.each([0, 1])("a rebalance that is waited for says what moved, unless it was stopped (%i left)", async (left) => {
-  const { err } = await runAt("spanner rebalance --wait", (verb) => {
+  const { code, err } = await runAt("spanner rebalance --wait", (verb) => {
     const counts = verb === "rebalance" ? { left: 2, underway: 1 } : { left, underway: 0 };
     const report = { bolt: west, state: "active", ...counts, plan: [], stragglers: [] } as const;
     const bolts = [{ bolt: west, name: "west-1", report, missing: null }];
     return verb === "status" ? statusAnswer() : json({ type: "rebalance", bolts, complete: true });
   });
   expect(err.includes("Moved 3 envoys from west-1.")).toBe(left === 0);
+  expect(code).toBe(left === 0 ? 0 : 6);
 });
 
 test("a rebalance that is waited for fails if a bolt has refused it, and names a bolt that keeps envoys", async () => {
@@ -225,16 +225,27 @@ test("a rebalance that is waited for fails if a bolt has refused it, and names a
     );
   expect((await waitFor(null, { left: 2 })).code).toBe(3);
   const stragglers = [{ envoy: west, hostname: "db1.example.com", why: "BOLT_NOT_ACCEPTED" }];
-  expect((await waitFor({}, { stragglers })).err).toContain("Some envoys stay on west-1");
+  for (const last of [{ stragglers }, { barred: [east] }]) {
+    const { code, err } = await waitFor({}, last);
+    expect(code).toBe(3);
+    expect(err).toContain("Some envoys stay on west-1");
+  }
 });
 
-test.each([1, 2])("a wait for two envoys says so if both are offline (%i are)", async (envoys) => {
-  const report = { bolt: west, state: "active", left: 0, underway: 2, plan: [], stragglers: [] } as const;
-  const bolts = [{ bolt: west, name: "west-1", report, missing: null }];
-  const { err } = await runAt("spanner rebalance --wait", (verb) =>
-    verb === "status"
-      ? statusAnswer({ overdue: { ...noEnvoys, envoys } })
-      : json({ type: "rebalance", bolts, complete: true }),
+test("a wait without progress says once what it is waiting for", async () => {
+  let nowMs = 0;
+  const stuck = { left: 0, underway: 1, stragglers: [{ envoy, hostname, why: "NOT_ARRIVED" }] };
+  const clock = { nowMs: () => nowMs, pause: async () => (nowMs += 20_000) < 100_000 };
+  const { code, err } = await runAt("spanner bolt drain west-1 --wait", looks(stuck), clock);
+  expect(code).toBe(3);
+  expect(err.match(/Still waiting.*/gu)).toEqual([expect.stringContaining(`${hostname} (NOT_ARRIVED)`)]);
+});
+
+test("--wait ends with 0 without the machines that the drain does not wait for, and counts them", async () => {
+  const { code, err } = await runAt(
+    "spanner bolt drain west-1 --wait",
+    looks({ ...drained, underway: 2, unawaited: 2 }),
   );
-  expect(err.includes("Still waiting for 2 offline envoys")).toBe(envoys === 2);
+  expect(code).toBe(0);
+  expect(err).toContain("except for 2 offline");
 });

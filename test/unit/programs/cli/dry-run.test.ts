@@ -65,6 +65,8 @@ const answers: Answers = (verb, input) => {
       return { answer: "loss-accepted", lostWrites: { foundMs: 1, commits: 2 }, damagedRecords: 0, dryRun: true };
     case "peer-reseed":
       return json({ type: "peer-reseeding", position: 7, replaces: 9, dryRun: true });
+    case "views":
+      return json({ type: "all-views", views: [], names: {}, complete: true });
     case "verify":
       return json({ type: "verify", equal: true, complete: true, digests: [], firstDifference: null });
     case "upgrades":
@@ -111,6 +113,7 @@ const answers: Answers = (verb, input) => {
 function ofEnvoys(verb: VerbName): AnswerJson {
   switch (verb) {
     case "drain":
+    case "drain-status":
     case "drain-pause":
     case "drain-resume":
     case "drain-cancel":
@@ -239,7 +242,7 @@ const lines: Readonly<Record<string, readonly [line: string, would: string]>> = 
     "spanner bolt drain-cancel west-1",
     "stop the drain of west-1, which then takes envoys again",
   ],
-  "spanner bolt activate": ["spanner bolt activate west-1", "let west-1 take envoys again"],
+  "spanner bolt activate": ["spanner bolt activate west-1", "let west-1 take envoys again, and move its envoys back"],
   "envoys token create": [
     "envoys token create web1.east.example.com --ttl 2h",
     "make a token for web1.east.example.com: 1 machine in total, valid for 2h",

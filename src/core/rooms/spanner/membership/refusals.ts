@@ -321,7 +321,7 @@ export function returnUncertain(name: string): Refusal {
 
 export function returnUnreachable(name: string): Refusal {
   return {
-    code: "UNREACHABLE",
+    code: "NO_ANSWER",
     message: `Server ${name} must confirm its own return, but it cannot be reached from here.`,
     next: `start vigosrv on ${name}, or repair the link. Then run vigocli spanner bolt activate ${name}`,
     retryAfterS: 10,

@@ -1,7 +1,6 @@
 /**
- * Finds the machines that know no remaining bolt. An agent learns of a bolt at a check-in, from its fallback list. So one
- * that was last heard before a bolt was admitted cannot know that bolt, and every member has both times: the first from
- * agent tables, the second from the roster. Any other agent is taken to know the bolt.
+ * Finds the machines that know no remaining bolt. Every member has the times that this takes (known-bolts.ts): the last
+ * check-ins from agent tables, and the admissions from the roster.
  *
  * Ephemeral machines are left out, since one that stays away is most likely gone.
  */
@@ -11,17 +10,12 @@ import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import { hasEphemeralForm } from "../../../pattern/ephemeral.ts";
 import type { ListedFleet } from "../../../protocol/machines.ts";
 import type { World } from "../../context.ts";
+import { strandedBy, type Remaining } from "../../fleet/known-bolts.ts";
 import type { PolicyWorld } from "../../policy/world.ts";
 
 export interface Sightings {
   /** When this bolt last heard an envoy that it has on record; 0 if it does not know. */
   lastHeardMs(envoy: EnvoyId): number;
-}
-
-/** The bolts that remain, and the one that goes. Without one that goes, the question is about the present. */
-export interface Remaining {
-  readonly staying: ReadonlySet<BoltId>;
-  readonly going: BoltId | null;
 }
 
 interface Sighting {
@@ -31,21 +25,17 @@ interface Sighting {
   readonly seenMs: number;
 }
 
-/** The generation of a machine that has moved once since it enrolled. */
-const firstMove = 2;
-
 /** With a bolt that goes, only those that know it. */
 export function strandedMachines(
   world: PolicyWorld,
   sightings: Sightings,
-  { staying, going }: Remaining,
+  remaining: Remaining,
   among: "offline" | "all",
 ): string[] {
-  const knowsStaying = knowsOneOf(staying, world);
-  const knowsGoing = going === null ? () => true : knowsOneOf(new Set([going]), world);
+  const isStranded = strandedBy(remaining, world);
   const fleets = world.machines.fleets();
   const moving = new Map(world.machines.moving().map((one) => [one.row.envoy, one]));
-  const others = fleets.filter(({ bolt }) => !staying.has(bolt));
+  const others = fleets.filter(({ bolt }) => !remaining.staying.has(bolt));
   const placed = others
     .flatMap((fleet) => (fleet.bolt === world.self ? seenHere(fleet, sightings, among) : seenElsewhere(fleet)))
     .filter(({ row }) => !moving.has(row.envoy));
@@ -54,7 +44,7 @@ export function strandedMachines(
     const seenMs = entryOf(tables.get(bolt) ?? noAgents, row.envoy)?.seenMs ?? 0;
     return move.isOverdue || among === "all" ? { row, bolt: move.from, seenMs } : [];
   });
-  const stranded = [...placed, ...underway].filter((one) => one.seenMs > 0 && !knowsStaying(one) && knowsGoing(one));
+  const stranded = [...placed, ...underway].filter((one) => isStranded({ ...one, generation: one.row.generation }));
   return [...new Set(stranded.map(({ row }) => row.hostname))].filter((name) => !hasEphemeralForm(name)).sort();
 }
 
@@ -74,22 +64,6 @@ function seenElsewhere({ bolt, tree, agents }: ListedFleet): Sighting[] {
     const seenMs = silent.get(entryKeyOf(row.envoy));
     return seenMs === undefined ? [] : { row, bolt, seenMs };
   });
-}
-
-function knowsOneOf(bolts: ReadonlySet<BoltId>, world: World): (sighting: Sighting) => boolean {
-  const firstMs = Math.min(...[...bolts].map((bolt) => admittedMs(bolt, world)));
-  return ({ row, bolt, seenMs }) => {
-    if (seenMs >= admittedMs(bolt, world)) return bolts.has(bolt) || seenMs >= firstMs;
-    // That bolt has brought the machine into the spanner, unless it was handed the machine and has handed it on.
-    return row.generation <= firstMove ? bolts.has(bolt) : seenMs >= firstMs;
-  };
-}
-
-/** No agent can know a bolt from before this time. Those of the founder knew it before there was a spanner. */
-function admittedMs(bolt: BoltId, { roster }: World): number {
-  const { byId, founder } = roster.view();
-  const row = bolt === founder ? undefined : byId.get(bolt)?.admittedBy;
-  return row === undefined ? 0 : (roster.get(row)?.message.wallMs ?? 0);
 }
 
 /** The members that have not been declared dead. */

@@ -15,7 +15,8 @@ import { boltNamed, nameOf } from "../../../roster/names.ts";
 import type { World } from "../../context.ts";
 import { endpointsOf } from "../../fleet/envoys/check-in/endpoints.ts";
 import { isForOccasion } from "../../fleet/envoys/enrollment/lasting-tokens.ts";
-import { livingBolts, type Remaining } from "./stranded-machines.ts";
+import type { Remaining } from "../../fleet/known-bolts.ts";
+import { livingBolts } from "./stranded-machines.ts";
 
 /** The tokens that this bolt knows, corrected and completed by what all bolts have listed. */
 export function withListed(

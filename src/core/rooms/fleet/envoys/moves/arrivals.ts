@@ -15,7 +15,7 @@ import { whyNoWrites } from "../../../storage.ts";
 import { hasPush } from "../push/push.ts";
 import { silenceOf } from "../records/absent.ts";
 import { isPlacedAnew } from "../records/presence.ts";
-import { fetchOffered, releaseSource } from "../runs/fetching.ts";
+import { fetchOffered, hasRunsFrom, releaseSource } from "../runs/fetching.ts";
 import { countRun } from "../runs/hours.ts";
 import type { EnvoysContext, EnvoysContinuation, EnvoysRoom } from "../state.ts";
 import type { FleetWorld } from "../../world.ts";
@@ -91,7 +91,10 @@ export function onListed(room: EnvoysRoom, listing: Listing, ctx: EnvoysContext)
   answerSource(room, listing, ctx);
 }
 
-/** Says which envoys this bolt answers for, and which of them have checked in or were removed, with their runs here. */
+/**
+ * Says which envoys this bolt answers for: those that have checked in or were removed, with their runs here, and the
+ * others. Of these it also says whose runs are here.
+ */
 export function answerSource(room: EnvoysRoom, { call, from, envoys }: Listing, ctx: EnvoysContext): void {
   const arrived: EnvoyId[] = [];
   const listed: EnvoyId[] = [];
@@ -102,7 +105,8 @@ export function answerSource(room: EnvoysRoom, { call, from, envoys }: Listing, 
     const isOnItsWay = record.state.type === "granted" || isUnderway(record.state);
     (!isOnItsWay && releaseSource(room, envoy, from, ctx.world) ? arrived : listed).push(envoy);
   }
-  ctx.respond(call, { type: "arrived", envoys: arrived, listed });
+  const fetched = listed.filter((envoy) => hasRunsFrom(room.runs, envoy, from));
+  ctx.respond(call, { type: "arrived", envoys: arrived, listed, ...(fetched.length > 0 && { fetched }) });
 }
 
 /** Whether this bolt lists the envoy by this placement, or knows of a later one. */

@@ -14,7 +14,7 @@ import { append } from "../../../../kernel/collections.ts";
 import type { BoltId, EnvoyId } from "../../../../kernel/id.ts";
 import { after, micros, ofMs, type Micros } from "../../../../kernel/time.ts";
 import type { HandedOverEnvoy } from "../../../../protocol/moving.ts";
-import type { CallOutcome } from "../../../context.ts";
+import type { CallOutcome, World } from "../../../context.ts";
 import { hasPush, remember } from "../push/push.ts";
 import { countAbsent } from "../records/absent.ts";
 import { arrivedState } from "../records/placement-transitions.ts";
@@ -23,6 +23,7 @@ import { countEnvoys } from "../runs/hours.ts";
 import { envoysLimits, type EnvoysContext, type EnvoysContinuation, type EnvoysRoom } from "../state.ts";
 import { isOfRecord } from "./handed.ts";
 import { departureBy } from "./last-state.ts";
+import { isOffline } from "./underway.ts";
 
 type Question = Extract<EnvoysContinuation, { type: "arrivals" }>;
 
@@ -47,9 +48,9 @@ export function followHanded(room: EnvoysRoom, record: EnvoyRecord, ctx: EnvoysC
   const departure = departureBy(room, record, ctx.world);
   const earlier = handed.machines.get(envoy);
   if (departure !== null && before !== undefined) {
-    const isOffline = served.get(envoy)?.isOffline ?? true;
+    const wasOffline = served.get(envoy)?.isOffline ?? true;
     handed.machines.set(envoy, departure);
-    handed.unlisted.set(envoy, rowWithHealth({ ...before, ...placementOf(before) }, departure.health, isOffline));
+    handed.unlisted.set(envoy, rowWithHealth({ ...before, ...placementOf(before) }, departure.health, wasOffline));
     handed.untold.add(envoy);
     askSoon(room, now);
   } else if (earlier !== undefined && !isOfRecord(earlier, record)) {
@@ -84,6 +85,7 @@ function takeBack(room: EnvoysRoom, envoy: EnvoyId): void {
   if (record === undefined || departure?.from !== null || room.handed.unlisted.has(envoy)) return;
   const { fence, generation } = departure.to;
   const row = rowWithHealth({ ...record, fence, generation: Math.max(0, generation - 1) }, departure.health, true);
+  room.handed.machines.set(envoy, { ...departure, areRunsFetched: false });
   room.handed.leaving.delete(envoy);
   room.handed.unlisted.set(envoy, row);
   room.handed.untold.add(envoy);
@@ -163,21 +165,39 @@ export function askTargets(room: EnvoysRoom, ctx: EnvoysContext): void {
   handed.askAt = targets.length === 0 ? null : after(now, handed.pause);
   handed.pause = micros(Math.min(2 * handed.pause, config.tier1Us));
   changeRows(room, ctx, () => markUnheard(room, now));
-  const untold = new Map<BoltId, HandedOverEnvoy[]>();
-  for (const envoy of handed.untold) {
-    const to = handed.machines.get(envoy)?.to;
-    if (to !== undefined) append(untold, to.owner, { envoy, to });
-  }
+  const urgent = urgentByTarget(room, ctx.world);
   const others = roster.view().members.flatMap(({ id }) => (links.has(id) ? [id] : []));
   for (const target of targets) {
     const bolt = links.has(target) ? target : ctx.random.pick(others);
     if (bolt === undefined || room.arrivalChecks.has(target)) continue;
     // The page begins at a random place, or machines that never arrive could fill every page.
     const page = ledger.underwayTo(target, envoysLimits.arrivals, (count) => ctx.random.below(count));
-    const envoys = [...(untold.get(target) ?? []), ...page.filter(({ envoy }) => !handed.untold.has(envoy))];
+    const first = urgent.get(target) ?? [];
+    const named = new Set(first.map(({ envoy }) => envoy));
+    const envoys = [...first, ...page.filter(({ envoy }) => !named.has(envoy))];
     room.arrivalChecks.add(target);
     ask(room, envoys.slice(0, envoysLimits.arrivals), { bolt, target }, ctx);
   }
+}
+
+/**
+ * The machines that a target was not told of, and then the offline ones for whose runs a drain waits. Those get at most
+ * half of a question, since a target may never report them.
+ */
+function urgentByTarget(room: EnvoysRoom, world: World): Map<BoltId, HandedOverEnvoy[]> {
+  const { untold, machines } = room.handed;
+  const urgent = new Map<BoltId, HandedOverEnvoy[]>();
+  for (const envoy of untold) {
+    const to = machines.get(envoy)?.to;
+    if (to !== undefined) append(urgent, to.owner, { envoy, to });
+  }
+  if (room.moves.drain === null) return urgent;
+  for (const [envoy, { to, from, areRunsFetched = false }] of machines) {
+    const isFull = 2 * (urgent.get(to.owner)?.length ?? 0) >= envoysLimits.arrivals;
+    if (isFull || areRunsFetched || from !== null || untold.has(envoy)) continue;
+    if (isOffline(room, envoy, world)) append(urgent, to.owner, { envoy, to });
+  }
+  return urgent;
 }
 
 function markUnheard(room: EnvoysRoom, now: Micros): void {
@@ -228,6 +248,9 @@ export function onAsked(room: EnvoysRoom, question: Question, outcome: CallOutco
   if (!outcome.ok || outcome.reply.type !== "arrived") return;
   const arrived = new Set(outcome.reply.envoys);
   const listed = new Set(outcome.reply.listed);
+  // For 0.7.0, which names none: a drain then waits until the machines arrive.
+  const fetched = new Set(outcome.reply.fetched);
+  let hasNewRuns = false;
   const untoldBefore = handed.untold.size;
   const ended: EnvoyRecord[] = [];
   for (const { envoy, to, last } of question.envoys) {
@@ -239,11 +262,17 @@ export function onAsked(room: EnvoysRoom, question: Question, outcome: CallOutco
     // A target that has forgotten an ephemeral machine will never say that it has arrived.
     const hasEnded = arrived.has(envoy) || (isLost && room.ephemeral.machines.has(envoy));
     if (isListed) release(room, envoy, bolt, ctx.world.now);
+    const departure = handed.machines.get(envoy);
+    if (fetched.has(envoy) && departure !== undefined && departure.areRunsFetched !== true) {
+      handed.machines.set(envoy, { ...departure, areRunsFetched: true });
+      hasNewRuns = room.moves.drain !== null;
+    }
     if (hasEnded && !room.writing.has(envoy)) ended.push({ ...record, state: arrivedState(to) });
     else if (isLost && !hasEnded) takeBack(room, envoy);
   }
   if (ctx.world.storeFailed === null) writeRecords(room, ended, ctx);
   const isTelling = handed.untold.size > 0 && handed.untold.size !== untoldBefore;
-  if (ended.length > 0 || isTelling) askSoon(room, ctx.world.now);
+  if (ended.length > 0 || isTelling || hasNewRuns) askSoon(room, ctx.world.now);
+  if (hasNewRuns) ctx.emit({ type: "seats" });
   if (2 * ended.length >= envoysLimits.arrivals) handed.askAt = after(ctx.world.now, ofMs(20));
 }

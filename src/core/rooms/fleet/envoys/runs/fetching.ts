@@ -1,7 +1,8 @@
 /**
  * Brings the runs of an envoy along when it changes its bolt. The new bolt fetches them from the former one, or from
  * the copy at its standby, by the request that also lists runs. The source of
- * a hand-over hears of the arrival only afterwards, and so is not drained while it alone has the runs.
+ * a hand-over is told when they are here, and hears of the arrival only afterwards. So it is not drained while it alone
+ * has the runs.
  *
  *   wanted --a lane is free--> each former bolt, page by page --> the runs on this disk --> the others are stored
  *                                 '--no answer, three times--> its runs are noted as left, and lists say so
@@ -82,8 +83,11 @@ export function fetchOffered(
   for (const { envoy, to } of envoys) {
     const record = room.ledger.get(envoy)?.record;
     const isHere = record?.state.type === "held" || record?.state.type === "granted";
-    if (isHere && to.owner === ctx.world.self && isSamePlacement(placementOf(record), to))
-      wantOnce(room.runs, envoy, to, from);
+    if (!isHere || to.owner !== ctx.world.self || !isSamePlacement(placementOf(record), to)) continue;
+    wantOnce(room.runs, envoy, to, from);
+    // The drain of the source waits for the runs of a machine that is off, so a fetch that has failed is repeated.
+    const hasFailed = isLeftAt(room.runs, envoy, from) && !awaitedBolts(room.runs, envoy).includes(from);
+    if (hasFailed && record.state.type === "granted" && whyNoWrites(ctx.world) === null) want(room.runs, envoy, [from]);
   }
   continueFetches(room, ctx);
 }
@@ -93,6 +97,15 @@ export function releaseSource({ runs }: EnvoysRoom, envoy: EnvoyId, from: BoltId
   if (awaitedBolts(runs, envoy).includes(from) && whyNoWrites(world) === null) return false;
   runs.asked.delete(envoy);
   return true;
+}
+
+/** Whether this disk has all the runs of the envoy that its source has. */
+export function hasRunsFrom(runs: RunsState, envoy: EnvoyId, from: BoltId): boolean {
+  return !awaitedBolts(runs, envoy).includes(from) && !isLeftAt(runs, envoy, from);
+}
+
+function isLeftAt({ left }: RunsState, envoy: EnvoyId, bolt: BoltId): boolean {
+  return left.get(bolt)?.envoys.has(envoy) === true;
 }
 
 /** The bolts whose runs of this envoy are on their way. */
@@ -270,7 +283,7 @@ function settleLeft(
   failed: readonly BoltId[],
   { wallMs }: World,
 ): Write[] {
-  const changed = asked.filter((bolt) => failed.includes(bolt) !== (runs.left.get(bolt)?.envoys.has(envoy) === true));
+  const changed = asked.filter((bolt) => failed.includes(bolt) !== isLeftAt(runs, envoy, bolt));
   for (const bolt of changed) {
     const envoys = runs.left.get(bolt)?.envoys;
     if (failed.includes(bolt)) noteLeft(runs, envoy, bolt, wallMs);

@@ -177,7 +177,7 @@ test("PL-16 a fenced bolt takes no offers, and a drain of one that is gone tells
     "  - {at: 150s, do: reassign, on: b3, envoy: db1.b2.example.com, from: b2, to: b1, id: offer}",
     "settle: 30s",
   ]);
-  expect(verdict.run.answers.get("gone")).toBe("UNREACHABLE");
+  expect(verdict.run.answers.get("gone")).toBe("NO_ANSWER");
   expect(verdict.run.answers.get("offer")).toBe("TARGET_FENCED");
 });
 

@@ -10,7 +10,7 @@ import { servedCallsMax } from "../../../../../../../src/core/wire/stream-refusa
 import { checkIn, checkInOf, hostOf } from "../../../../../../support/harness-agents.ts";
 import type { HarnessBolt } from "../../../../../../support/harness-bolt.ts";
 import { Harness } from "../../../../../../support/harness.ts";
-import { askSim } from "../../../../../../support/sim-fleet.ts";
+import { advance, askSim } from "../../../../../../support/sim-fleet.ts";
 import { playLines } from "../../../../../../support/play-lines.ts";
 import { envoyOf, keyOf } from "../../../../../../support/toy-signatures.ts";
 
@@ -135,12 +135,14 @@ test("DR-3 machines that one bolt refuses hold up no others, and where nobody cl
   );
 });
 
-test("who was handed over and does not come is named, and the drain is not done", () => {
+test("who was handed over and does not come is named, until it counts as offline", () => {
   const hostname = "web1.b1.example.com";
   const dead = `  - {at: 59s, fault: agent-crash, envoys: ${hostname}}`;
-  const verdict = playLines([...four, dead, drain(), "settle: 60s"]);
+  const verdict = playLines([...four, dead, drain(", rate: 100"), "settle: 6s"], { skipsAudit: true });
   const stragglers = [{ hostname, why: "NOT_ARRIVED" }];
   expect(report(verdict)).toMatchObject({ state: "draining", left: 0, underway: 1, stragglers });
+  advance(verdict, 15);
+  expect(report(verdict)).toMatchObject({ state: "drained", underway: 1, unawaited: 1, stragglers: [] });
 });
 
 test("a draining bolt takes no offers and no new hostnames", () => {
@@ -149,7 +151,7 @@ test("a draining bolt takes no offers and no new hostnames", () => {
   const late = '  - {at: 95s, do: enroll, on: b2, envoys: 1, hostname: "late{n}.b1.example.com"}';
   const verdict = playLines([...four, own, drain(), request, late, "settle: 60s"]);
   expect(verdict.run.answers.get("back")).toBe("TARGET_DRAINING");
-  expect(verdict.run.envoys.get("late1.b1.example.com")?.saved).toBeNull();
+  expect(served(verdict, "b1")).toBe(0);
 });
 
 test("paused and resumed at another bolt, at the rate ordered, and activated again", () => {

@@ -196,8 +196,10 @@ test("every status calls a bolt drained exactly when its drain does", () => {
     return [answer.type === "drain" && answer.report.state, ...seen];
   };
   askSim(verdict, "b1", { type: "drain", bolt: "b1", to: "b2", request: startOfDrain });
-  advance(verdict, 600);
+  advance(verdict, 0.5);
   expect(new Set(words())).toEqual(new Set(["draining"]));
+  advance(verdict, 600);
+  expect(new Set(words())).toEqual(new Set(["drained"]));
   verdict.run.envoys.get(hostname)?.start();
   advance(verdict, 15);
   expect(new Set(words())).toEqual(new Set(["drained"]));
