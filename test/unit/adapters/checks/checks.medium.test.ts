@@ -249,7 +249,8 @@ function problems({ run }: Verdict, on: string): string[] {
   return problemsOf(checksOf(run.bolt(on))).map(({ check, result }) => `${check}: ${result}`);
 }
 
-const [drained, off] = ["at: 30s, do: drain, on: b1, bolt: b2", "at: 50s, fault: crash, bolt: b2"];
+const drained = "at: 30s, do: drain, on: b1, bolt: b2";
+const off = "at: 50s, fault: crash, bolt: b2";
 
 test.each([
   ["drained, of two", "count: 2", "b2", [drained, off], []],
