@@ -136,8 +136,7 @@ test("one server grows to three bolts and shrinks to one, while machines enroll"
   await expectAllSay("two");
 
   // North is merged into west.
-  const unowned = await operator.run(east, "spanner bolt drain north --to west --wait");
-  expect(new Set(unowned.map(({ about }) => about))).toEqual(new Set(["owners"]));
+  expect(await operator.run(east, "spanner bolt drain north --to west --wait")).toEqual([]);
   await operator.run(west, `${prepare} --patterns db*.example.com,app*.example.com`);
   await ok(west, "config reload");
   await grow("app3.example.com");
@@ -146,7 +145,7 @@ test("one server grows to three bolts and shrinks to one, while machines enroll"
 
   // The founder hands the rest on, and retires.
   const costs = await operator.run(west, "spanner bolt drain east --wait");
-  expect(new Set(costs.map(({ about }) => about))).toEqual(new Set(["owners", "token-addresses"]));
+  expect(new Set(costs.map(({ about }) => about))).toEqual(new Set(["token-addresses"]));
   await operator.run(west, `${prepare} --take-rest`);
   await ok(west, "config reload");
   await operator.renew(

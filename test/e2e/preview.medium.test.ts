@@ -101,8 +101,6 @@ test("GR-7 GR-8 GR-9 each change of servers says what it costs, and its remedies
   await expect
     .poll(async () => subjects(await warningsOf(west, "spanner bolt drain east --dry-run")))
     .toEqual([
-      "owners *.east.example.com,*.org",
-      "owners db1.example.org",
       "machine-addresses db1.example.org",
       "token-addresses",
     ]);
