@@ -100,10 +100,7 @@ test("GR-7 GR-8 GR-9 each change of servers says what it costs, and its remedies
   await expect.poll(() => warned(west)).toEqual(["token addresses"]);
   await expect
     .poll(async () => subjects(await warningsOf(west, "spanner bolt drain east --dry-run")))
-    .toEqual([
-      "machine-addresses db1.example.org",
-      "token-addresses",
-    ]);
+    .toEqual(["machine-addresses db1.example.org", "token-addresses"]);
   const renewed = (await ok(west, remedy(await warningsOf(west, "spanner bolt drain east"), "token-addresses"))).out;
   await expect.poll(() => warned(east)).toEqual(["machine addresses"]);
   await runOnce(off);

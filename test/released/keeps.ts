@@ -38,6 +38,9 @@ export function lost(then: Json, now: Json, place = ""): string[] {
   if (isFree || isBuild) return now === undefined ? [`${place} is missing`] : [];
   // Stored by 0.4.0: a machine without a main address, for which another of its addresses stands in.
   if (place.endsWith(".own.address") && then === "unknown") return [];
+  // For 0.7.0: the stored bolt west is being drained to east, and writes a row that names its stand-in.
+  if (/\.(?:json|status|sight)\.rows$/u.test(place) && typeof then === "number" && now === then + 1) return [];
+  if (place.endsWith(".cut[0]") && typeof now === "string") return [];
   // What a build reads only rises.
   if (place.endsWith(".sight.level") && Number(now) >= Number(then)) return [];
   if (isRecord(then) && isRecord(now)) {
@@ -45,6 +48,13 @@ export function lost(then: Json, now: Json, place = ""): string[] {
     const kept = then["check"] === "fleet" && "count" in then ? { ...then, count: "~number" } : then;
     return Object.entries(kept).flatMap(([name, value]) => lost(value, now[name], `${place}.${name}`));
   }
+  // For 0.7.0, whose drain warned of hostnames that a stand-in enrolls.
+  if (key === "warnings" && Array.isArray(then) && then.some(isOfDrainedNames))
+    return lost(
+      then.filter((one) => !isOfDrainedNames(one)),
+      now,
+      place,
+    );
   // Checks and warnings that came later stand behind those of the release.
   if (
     Array.isArray(then) &&
@@ -56,6 +66,10 @@ export function lost(then: Json, now: Json, place = ""): string[] {
   const isKept = typeof then === "string" && then.startsWith("~") ? kindOf(now) === then : same(then, now);
   const areMachines = [then, now].every((text) => typeof text === "string" && machineText.test(text));
   return isKept || areMachines ? [] : [`${place} was ${JSON.stringify(then)} and is ${JSON.stringify(now)}`];
+}
+
+function isOfDrainedNames(warning: Json): boolean {
+  return isRecord(warning) && / is drained, no bolt owns /u.test(String(warning["says"]));
 }
 
 function same(one: Json, other: Json): boolean {
