@@ -69,7 +69,8 @@ test("three bolts are upgraded in turn, and then patched without anybody noticin
     await until("it knows all bolts", () => servers.every((one) => laptop.knows(ids.get(one) ?? "")));
     switchOff(laptop);
   }
-  const offline = async (): Promise<string> => order(first, "envoys list --reachability offline -o name --source fanout");
+  const offline = async (): Promise<string> =>
+    order(first, "envoys list --reachability offline -o name --source fanout");
   await until("the laptops are offline", async () => (await offline()).trim().split("\n").length === servers.length);
   for (const agent of online) agent.refusals.length = 0;
 
@@ -116,5 +117,6 @@ test("three bolts are upgraded in turn, and then patched without anybody noticin
 
   expect(await query('max_over_time(ALERTS{severity="critical", alertstate="firing"}[1h])')).toEqual([]);
   // A check-in that meets a hand-over is told to come back, and a machine has moved twice.
-  for (const { hostname, refusals } of online) expect(refusals.length, `${hostname}: ${refusals.join()}`).toBeLessThan(5);
+  for (const { hostname, refusals } of online)
+    expect(refusals.length, `${hostname}: ${refusals.join()}`).toBeLessThan(5);
 });

@@ -50,6 +50,14 @@ export function waitingPrimaries(bolt: BoltId, { roster, self, copy }: Omit<Coun
   });
 }
 
+/**
+ * Whether nothing more is expected of a bolt, because it is dead or out of the spanner. A copy then stands for its disk,
+ * and a rollout passes it over once its machines are judged. One that is only silent may have more.
+ */
+export function isGivenUp(bolt: BoltId, { roster }: Pick<Counting, "roster">): boolean {
+  return isLost(roster.view(), bolt);
+}
+
 /** Whether orders miss this bolt while it is silent. */
 export function isInService(bolt: BoltId, world: Counting): boolean {
   return !isLost(world.roster.view(), bolt) && !isVacant(bolt, world);

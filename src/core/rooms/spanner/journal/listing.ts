@@ -47,6 +47,7 @@ import {
   type Source,
   type Survey,
 } from "./state.ts";
+import { isGivenUp } from "../../who-counts.ts";
 
 /** The page of one source, and how many of its records are in the answer. */
 type Part = Extract<JournalPeerReply, { type: "journal" }> & { readonly source: Source; taken: number };
@@ -188,7 +189,6 @@ type Basis = Pick<Extract<JournalAnswer, { type: "journal-entries" }>, "complete
 /** What the answer rests on. A replica is enough only for a bolt that counts as dead: another may have more. */
 function basisOf(listing: Listing, chosen: readonly BoltId[], parts: readonly Part[], world: World): Basis {
   const { survey, pages, unread } = listing;
-  const { fenced } = world.roster.view();
   const own = new Map(
     pages.flatMap(({ source, answered }) => (source.replica === null ? [[source.bolt, answered]] : [])),
   );
@@ -202,7 +202,7 @@ function basisOf(listing: Listing, chosen: readonly BoltId[], parts: readonly Pa
     return sourceOf(bolt, answered?.reply?.type === "journal" ? null : why, keptOf(bolt), world);
   });
   const former = chosen.filter((bolt) => !isPresent(bolt));
-  const isSilent = (keeper: BoltId): boolean => survey.replies.get(keeper)?.reply === null && !fenced.has(keeper);
+  const isSilent = (keeper: BoltId): boolean => survey.replies.get(keeper)?.reply === null && !isGivenUp(keeper, world);
   const lacksReplica =
     [...unread.values()].some((sources) => sources.length > 0) ||
     pages.some(({ source, answered }) => source.replica !== null && answered.reply?.type !== "journal") ||
@@ -213,7 +213,8 @@ function basisOf(listing: Listing, chosen: readonly BoltId[], parts: readonly Pa
   ];
   return {
     complete:
-      !lacksReplica && bolts.every(({ bolt, source }) => source === "live" || (source === "cache" && fenced.has(bolt))),
+      !lacksReplica &&
+      bolts.every(({ bolt, source }) => source === "live" || (source === "cache" && isGivenUp(bolt, world))),
     bolts,
     withoutJournal: [],
     copies,

@@ -9,7 +9,6 @@
 import { required } from "../../../kernel/assert.ts";
 import { compareText } from "../../../kernel/collections.ts";
 import type { BoltId } from "../../../kernel/id.ts";
-import { isLost } from "../../../roster/view.ts";
 import { entriesAfter, entryOf, faultAfter } from "../../../protocol/journal-chain.ts";
 import {
   emptyHead,
@@ -47,6 +46,7 @@ import {
   type Verification,
 } from "./state.ts";
 import { setAlarm } from "./alarms.ts";
+import { isGivenUp } from "../../who-counts.ts";
 
 /** The most breaks that are reported for one journal. */
 const breaksMax = 10;
@@ -82,12 +82,12 @@ export function readChains(
   const view = world.roster.view();
   const survey = surveyOf(replies);
   const sources = asked.bolts.flatMap((bolt) => {
-    const isOut = isLost(view, bolt) || !isMemberKey(bolt, world);
+    const isOut = isGivenUp(bolt, world) || !isMemberKey(bolt, world);
     return liveSource(bolt, survey) ?? (isOut ? keptSource(bolt, survey) : null) ?? [];
   });
   const checks = new Map(sources.map((source) => [source.bolt, newCheck(source, survey, asked.sinceMs, world)]));
   const hasAllTestimonies = replies.every(({ bolt, reply }) => {
-    return reply?.type === "testimonies" || (view.fenced.has(bolt) && checks.has(bolt));
+    return reply?.type === "testimonies" || (isGivenUp(bolt, world) && checks.has(bolt));
   });
   const unread = byServer(sources);
   readSources(state, call, { ...asked, type: "chains", survey, unread, hasAllTestimonies, checks }, firstPage, ctx);

@@ -8,8 +8,8 @@ import { compareText } from "../../../../kernel/collections.ts";
 import { nameOf } from "../../../../roster/names.ts";
 import type { CallId, World } from "../../../context.ts";
 import type { MemberReply } from "../../../gather.ts";
-import { formerBolts, keepersOf } from "../../../spanner/keepers.ts";
-import { isVacant } from "../../../who-counts.ts";
+import { formerBolts, isMemberKey, keepersOf } from "../../../spanner/keepers.ts";
+import { isGivenUp, isVacant } from "../../../who-counts.ts";
 import type { EnvoysContext, EnvoysRoom, TokenPurpose } from "../state.ts";
 import { countUses, isRevoked, onEnrollmentTokenFound, reportsOf, type Attendance } from "./enrollment-tokens.ts";
 import { heirOf, notesReply } from "./kept-tokens.ts";
@@ -49,8 +49,9 @@ export function onNotedTokens(
   const live = reportsOf(room, own, world);
   const listed = new Set(live.map(({ id }) => id));
   const kept = keptReports(room, noted, world).filter(({ id }) => !listed.has(id));
+  const isDead = (bolt: BoltId): boolean => isMemberKey(bolt, world) && isGivenUp(bolt, world);
   const copies = noted.flatMap(({ bolt: keeper, reply }) => {
-    const ofDead = reply?.type === "noted-tokens" ? reply.copies.filter(({ bolt }) => isDead(bolt, world)) : [];
+    const ofDead = reply?.type === "noted-tokens" ? reply.copies.filter(({ bolt }) => isDead(bolt)) : [];
     return ofDead.map(({ bolt, asOfMs }) => ({
       bolt,
       name: nameOf(world, bolt),
@@ -74,11 +75,6 @@ export function onNotedTokens(
   if (purpose.type === "revoke") onEnrollmentTokenFound(room, call, purpose, list, ctx);
   else if (purpose.type === "token-renew") renewToken(room, call, purpose, list, ctx);
   else countUses(room, call, list, attendanceOf(own), ctx);
-}
-
-/** A copy is enough only for a bolt that counts as dead: one that is just unreachable may have made more. */
-function isDead(bolt: BoltId, { roster }: World): boolean {
-  return roster.view().fenced.has(bolt);
 }
 
 /** Each token once, by the word of its heir, or else of the keeper that has heard of it last. */
