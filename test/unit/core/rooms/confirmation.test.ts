@@ -182,13 +182,16 @@ test.each([
   { lacks: "a row", buckets: [], digest: "cd".repeat(16), code: "BOLT_CUT_OFF" },
 ])("BO-104 a dead bolt publishes and returns only after a second opinion: it lacks $lacks", (peer) => {
   const { harness, own, other } = deadAmong("ab");
-  const view = { digest: peer.digest ?? own.machine.roster.digest().slice(0, 32), level: 99 };
+  const digest = peer.digest ?? own.machine.roster.digest().slice(0, 32);
+  const view = { phase: "member", digest, rows: 0, isolated: false, policy: null, level: 99, bolts: [] } as const;
   harness.responders.set(other.id, ({ request, end }) => {
     if (request.type === "removal-digests") end({ ok: true, reply: { ...request, ...peer, isChecked: true } });
     if (request.type === "peer-view") end({ ok: true, reply: { type: "peer-view", view } });
   });
-  for (const request of [{ ...publishing(own), dryRun: true }, comeBack])
-    expect(order(harness, own, request).answer.refusal?.code).toBe(peer.code);
+  for (const request of [{ ...publishing(own), dryRun: true }, comeBack]) {
+    const { answer } = order(harness, own, request);
+    expect(answer.type === "refused" ? answer.refusal.code : undefined).toBe(peer.code);
+  }
 });
 
 test("BO-104 a dead bolt needs no second opinion once it has declared the others dead", () => {

@@ -52,8 +52,7 @@ test("questions about machines do without a vacant bolt, and those about its dis
   const ask = (request: AdminRequest) => askSim(verdict, "b2", request);
   expect(ask({ type: "config-status" })).toMatchObject({ complete: true, vacant: ["b3"] });
   expect(ask({ type: "where", envoy: "nobody.example.com" })).toMatchObject({ where: { missing: [] } });
-  const tokens = ask({ type: "token-list" });
-  expect(tokens).toMatchObject({ missing: [] });
-  expect(tokens.tokens.map(({ pattern }) => pattern)).toContain("*.b3.example.com");
+  const tokens: unknown = expect.arrayContaining([expect.objectContaining({ pattern: "*.b3.example.com" })]);
+  expect(ask({ type: "token-list" })).toMatchObject({ missing: [], tokens });
   expect(ask({ type: "run-trend", span: "day" })).toMatchObject({ complete: false });
 });
