@@ -55,7 +55,7 @@ test("QU-13 three bolts show the same of 120 machines that are drained while the
   expect([hostnames.length, new Set(states).size]).toEqual([120, 4]);
 
   const expectAllShow = async (atWest: number): Promise<void> => {
-    const expected = { hostnames, states, word: "draining" };
+    const expected = { hostnames, states, word: atWest === 0 ? "drained" : "draining" };
     const isAtWest = (bolt: string | undefined): boolean => bolt === "west";
     await expect.poll(async () => (await pagesOf("west")).bolts.filter(isAtWest).length, patience).toBe(atWest);
     const { bolts } = await pagesOf("west");
@@ -71,7 +71,7 @@ test("QU-13 three bolts show the same of 120 machines that are drained while the
   await expectAllShow(left);
 
   await order("spanner bolt drain west --rate 200/s --yes");
-  await expect.poll(progress, patience).toMatchObject({ state: "draining", left: 0, underway: 120 });
+  await expect.poll(progress, patience).toMatchObject({ state: "drained", left: 0, underway: 120, unawaited: 120 });
   await restart();
   await expectAllShow(0);
 });
