@@ -23,12 +23,13 @@ import type { PolicyWorld } from "../policy/world.ts";
 import { isInService, livingPeers } from "../who-counts.ts";
 import { answerWith, notAtStandby } from "./answers.ts";
 import { callTimeout, nextRound, pauseAfter, takePartAsked, takeReply } from "./rounds.ts";
-import { askForRows, awaitsOpinion, onOpinions, type OpinionSources, type SecondOpinion } from "./second-opinion.ts";
+import { askForRows, awaitsOpinion, onOpinions, type OpinionSources } from "./second-opinion.ts";
 import type {
   Asked,
   ConfirmationContext,
   ConfirmationContinuations,
   ConfirmationState,
+  Held,
   Question,
   Setback,
   Wait,
@@ -83,7 +84,7 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
   }
 
   /** Whether this room has taken the request, because it needs a second opinion. */
-  holds(about: SecondOpinion["about"], ctx: ConfirmationContext): boolean {
+  holds(about: Held, ctx: ConfirmationContext): boolean {
     return awaitsOpinion(about, this.#sources, ctx);
   }
 

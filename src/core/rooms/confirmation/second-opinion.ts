@@ -6,7 +6,6 @@
  *   asked --some linked peers, each: its removals, then its rows--> one has the same: carried out
  *                                                               --> none has: refused, for now
  */
-import type { AgentCaller, CheckIn } from "../../fleet-model/agent.ts";
 import { cover } from "../../kernel/coverage.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
@@ -15,32 +14,20 @@ import { findBolt, nameOf, ownName } from "../../roster/names.ts";
 import { isLost } from "../../roster/view.ts";
 import type { CallId, World } from "../context.ts";
 import type { MemberReply } from "../gather.ts";
-import type { Asked } from "../room.ts";
 import { mayBeForgotten, peersInService } from "../who-counts.ts";
-import type { ConfirmationContext } from "./state.ts";
-
-export interface Adoption {
-  readonly call: CallId;
-  readonly from: AgentCaller;
-  readonly checkIn: CheckIn;
-}
-
-export interface SecondOpinion {
-  readonly type: "second-opinion";
-  readonly about: Asked | Adoption;
-}
+import type { ConfirmationContext, Held, SecondOpinion } from "./state.ts";
 
 /** What this file needs of the other rooms. */
 export interface OpinionSources {
   removalsDigest(): string;
   /** Passes a request that has waited to the room that handles it. */
-  carryOut(about: Asked | Adoption): void;
+  carryOut(about: Held): void;
 }
 
 const askedMax = 3;
 
 /** Returns false if the request can be carried out at once. */
-export function awaitsOpinion(about: Asked | Adoption, sources: OpinionSources, ctx: ConfirmationContext): boolean {
+export function awaitsOpinion(about: Held, sources: OpinionSources, ctx: ConfirmationContext): boolean {
   const { world } = ctx;
   const peers = mayBeForgotten(world) && restsOnKnowledge(about, world) ? peersInService(world) : [];
   if (peers.length === 0) return false;
@@ -54,7 +41,7 @@ export function awaitsOpinion(about: Asked | Adoption, sources: OpinionSources, 
   return true;
 }
 
-function restsOnKnowledge(about: Asked | Adoption, { roster, self }: World): boolean {
+function restsOnKnowledge(about: Held, { roster, self }: World): boolean {
   if ("checkIn" in about) return isLost(roster.view(), about.checkIn.held.owner) && about.checkIn.held.owner !== self;
   const { request } = about;
   if ("peer" in request)

@@ -1,4 +1,5 @@
 /** The state of the confirmation room. None of it is on disk: the caller of an order goes with the process. */
+import type { AgentCaller, CheckIn } from "../../fleet-model/agent.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import type { Micros } from "../../kernel/time.ts";
 import type { FileSource } from "../../policy/resource.ts";
@@ -7,7 +8,7 @@ import type { PeerRequest } from "../../protocol/peer.ts";
 import type { CarriedOut } from "../confirming.ts";
 import type { CallId } from "../context.ts";
 import type { PolicyRoomContext } from "../policy/world.ts";
-import type { SecondOpinion } from "./second-opinion.ts";
+import type { Asked as Request } from "../room.ts";
 
 /** Why the last round has not shown that a member has the order. */
 export interface Setback extends Pick<Unheard, "why" | "detail"> {
@@ -61,6 +62,14 @@ export interface Question {
   readonly call: CallId;
   readonly bolt: BoltId;
   readonly about: number | readonly string[] | "accepts";
+}
+
+/** An order, or the check-in of an agent that asks to be adopted. */
+export type Held = Request | { readonly call: CallId; readonly from: AgentCaller; readonly checkIn: CheckIn };
+
+export interface SecondOpinion {
+  readonly type: "second-opinion";
+  readonly about: Held;
 }
 
 export interface ConfirmationContinuations {

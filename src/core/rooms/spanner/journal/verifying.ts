@@ -79,7 +79,6 @@ export function readChains(
   ctx: JournalContext,
 ): void {
   const { world } = ctx;
-  const view = world.roster.view();
   const survey = surveyOf(replies);
   const sources = asked.bolts.flatMap((bolt) => {
     const isOut = isGivenUp(bolt, world) || !isMemberKey(bolt, world);
