@@ -69,6 +69,11 @@ function addActivate(group: Command, host: CliHost): void {
       const message = `No other bolt answers, so ${name} cannot know whether it was declared dead; nothing was changed.`;
       throw new Refused({ code: "NO_ANSWER", message, next: "vigocli spanner status" });
     }
+    // With --wait the command asks for a state, so it succeeds if the bolt has that already.
+    if (wasActive && !wait && (!move || (await hasNothingToTakeBack(session, bolt)))) {
+      const message = `Bolt ${name} is neither drained nor declared dead; nothing was changed.`;
+      throw new Refused({ code: "NOT_DRAINING", message, next: "vigocli spanner status" });
+    }
     const after = await putInService(session, before, dryRun);
     const would = wasActive ? `leave ${name} in service` : `let ${name} take envoys again`;
     showOutcome(session, {
@@ -82,6 +87,13 @@ function addActivate(group: Command, host: CliHost): void {
     if (before.report.state === "draining" || before.report.state === "paused") await awaitHandOvers(session, bolt);
     await moveBack(session, after, name, options);
   });
+}
+
+async function hasNothingToTakeBack(session: Session, bolt: string): Promise<boolean> {
+  const { bolts } = await session.ask("rebalance-status", {});
+  return bolts.every(
+    ({ report }) => report !== null && plannedIn([report], bolt) === 0 && !report.barred?.includes(bolt),
+  );
 }
 
 /** An envoy can be handed back only once its hand-over is complete, and a rebalance looks at each envoy once. */

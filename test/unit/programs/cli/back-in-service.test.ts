@@ -106,6 +106,16 @@ test.each<[Mark[], string[]]>([
   }
 });
 
+test.each([
+  ["", 6],
+  ["--no-move", 6],
+  ["--wait", 0],
+])("activate %s of a bolt that is in service and has its machines exits with %i", async (option, code) => {
+  const pair = Object.assign(new Pair(), { part: {} });
+  expect((await pair.run(`${activate} ${option}`)).code).toBe(code);
+  expect(pair.orders).toEqual([]);
+});
+
 test("activate passes its rate on, and its JSON has the report", async () => {
   const { out, asked } = await new Pair("draining").run(`${activate} --rate 7/s -o json`);
   expect(JSON.parse(out)).toMatchObject({ report: { bolt: west, state: "active" }, dryRun: false, would: null });
