@@ -134,7 +134,7 @@ const changing = [
   cli("spanner bolt drain-pause west --dry-run"),
   cli("spanner bolt drain-resume west --dry-run"),
   cli("spanner bolt drain-cancel west --yes"),
-  cli("spanner bolt activate west --yes"),
+  cli("spanner bolt activate east --yes"),
   post(`${api}/spanner/bolts/west/drain`, { to: "east", dryRun: true }),
   post(`${api}/spanner/bolts/west/drain/pause`, { dryRun: true }),
   post(`${api}/spanner/bolts/west/drain/resume`, { dryRun: true }),
