@@ -23,7 +23,7 @@ import { countEnvoys } from "../runs/hours.ts";
 import { envoysLimits, type EnvoysContext, type EnvoysContinuation, type EnvoysRoom } from "../state.ts";
 import { isOfRecord } from "./handed.ts";
 import { departureBy } from "./last-state.ts";
-import { isOffline } from "./underway.ts";
+import { isOffline } from "./offline.ts";
 
 type Question = Extract<EnvoysContinuation, { type: "arrivals" }>;
 

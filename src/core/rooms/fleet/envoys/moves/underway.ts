@@ -13,10 +13,9 @@ import type { World } from "../../../context.ts";
 import { takesMachines } from "../../../who-counts.ts";
 import { strandedBy } from "../../known-bolts.ts";
 import type { FleetWorld } from "../../world.ts";
-import { isOfflineEphemeral } from "../ephemeral/silence.ts";
-import { silenceOf } from "../records/absent.ts";
 import type { EnvoysRoom } from "../state.ts";
 import { offeredBack } from "./arrivals.ts";
+import { isOffline } from "./offline.ts";
 
 export interface Underway {
   /** How many envoys were handed over, and have not arrived anywhere or are still in this bolt's fleet. */
@@ -37,15 +36,6 @@ export function underwayIn(move: "drain" | "rebalance", room: EnvoysRoom, world:
     (envoy) => !handed.machines.has(envoy) && !ledger.isPromised(envoy),
   );
   return { underway: envoys.length + arrived.length, unawaited: envoys.length - awaited.length, awaited };
-}
-
-/** A machine that has asked here since its hand-over runs, and may be unable to reach its target. */
-export function isOffline(room: EnvoysRoom, envoy: EnvoyId, world: World): boolean {
-  if (room.ephemeral.machines.has(envoy)) return isOfflineEphemeral(room, envoy, world);
-  const { hasAsked = false, at = world.now } = room.handed.machines.get(envoy) ?? {};
-  if (hasAsked) return false;
-  const silence = world.now - Math.max(at, room.served.listensSince());
-  return room.absent.heard.get(envoy)?.isOffline === true || silence >= silenceOf(world);
 }
 
 /** Returns the test whether an offline machine needs nothing more of this bolt. */
