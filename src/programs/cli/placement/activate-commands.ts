@@ -136,7 +136,7 @@ async function moveBack(
   if (own > 0) session.note(wait ? `Moved ${count} back.` : `Moving ${count} back. To see the progress, run ${next}`);
   requireParts(ordered, isNeeded);
   requireAccepted(ordered, bolt);
-  if (own === 0) session.note("It has no envoys to take back.");
+  if (own === 0) session.note("It has no envoys to take back from the bolts that answer.");
 }
 
 function addReturn(group: Command, host: CliHost): void {
