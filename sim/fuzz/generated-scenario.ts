@@ -257,7 +257,7 @@ export function fileContent(generated: GeneratedScenario): z.input<typeof scenar
     ...(!isSingle && { expect: [{ at: "19s", expect: { noted: members > 1 ? "joined" : "founded" } }] }),
     exercise:
       seed % 3 === 0
-        ? ["repair", "list", "away", "enroll", "publish", "push", "remove", "list", "doctor", "back", "list"]
+        ? ["repair", "list", "drain", "away", "enroll", "publish", "push", "remove", "list", "doctor", "back", "list"]
         : ["repair", "list", "enroll", "publish", "push", "drain", "remove", "list", "doctor"],
     ...(about === "pile-ups" && { pile_up: true }),
   };

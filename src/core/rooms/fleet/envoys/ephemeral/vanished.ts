@@ -9,6 +9,7 @@ import { cover } from "../../../../kernel/coverage.ts";
 import { ofMs } from "../../../../kernel/time.ts";
 import { usualForgetAfter, type EphemeralReport } from "../../../../protocol/ephemeral.ts";
 import type { World } from "../../../context.ts";
+import type { FleetWorld } from "../../world.ts";
 import { silentCadences } from "../records/presence.ts";
 import type { EnvoysRoom } from "../state.ts";
 import type { EphemeralState, Losses } from "./ephemeral-state.ts";
@@ -25,7 +26,8 @@ export function onReturn({ losses }: EphemeralState, pattern: string, envoy: Env
 }
 
 /** Called at each sweep, before anything is forgotten. */
-export function followLosses(room: EnvoysRoom, world: World): void {
+export function followLosses(room: EnvoysRoom, world: FleetWorld): void {
+  const { served } = room;
   const { losses } = room.ephemeral;
   const { now, config } = world;
   // Machines that die at one moment are found to be offline over some intervals.
@@ -34,6 +36,10 @@ export function followLosses(room: EnvoysRoom, world: World): void {
   for (const [pattern, lost] of losses) {
     const others = online.get(pattern) ?? [];
     for (const [envoy, at] of lost.recent) if (now - at > together) lost.recent.delete(envoy);
+    // One that was handed over meanwhile comes back at another bolt.
+    for (const envoy of lost.alarm?.envoys ?? [])
+      if (served.get(envoy) === undefined && world.machines.rowOf(envoy)?.row.reachability === "online")
+        onReturn(room.ephemeral, pattern, envoy);
     const lastSign = lastSigns.get(pattern);
     if (lastSign !== undefined) raiseIfMany(lost, others.filter((since) => since <= lastSign).length, world);
     if (hasEnded(lost, others.length, world)) lost.alarm = null;
