@@ -70,9 +70,11 @@ export class LocationsJudge implements Judge {
       const mayRun =
         verb === "rebalance" ||
         (verb === "rebalance-status" && this.#orders.rebalances(server, sent.sentUs).length > 0);
-      const isWrong = report.state === "rebalancing" ? !mayRun : verb === "rebalance";
+      // A bolt whose drain is over has nothing to rebalance.
+      const isDrained = report.left === 0 && this.#orders.drains(server, sent.sentUs).length > 0;
+      const isWrong = report.state === "rebalancing" ? !mayRun : verb === "rebalance" && !isDrained;
       if (isWrong) this.#scene.fail("P2", server, `is ${report.state} after ${verb}`);
-      if (verb === "rebalance" && !this.#orders.mayBeActive(server, sent.sentUs))
+      if (verb === "rebalance" && report.state === "rebalancing" && !this.#orders.mayBeActive(server, sent.sentUs))
         this.#scene.fail("P2", server, "accepts a rebalance while it is being drained");
     }
   }
