@@ -109,9 +109,10 @@ export class Tokens {
   #toldOf(sent: SentRequest, unheard: readonly string[]): SimProcess[] {
     const { scene } = this.#truth;
     const { to } = sent;
-    const unnamed = to.status()?.bolts.find(({ id, name, linkUp, marks }) => {
-      const isMember = id !== to.id && !marks.includes("orphaned");
-      return isMember && linkUp === false && !unheard.includes(name) && this.#unlinked.get(sent)?.includes(id) === true;
+    const unnamed = to.status()?.bolts.find(({ id, name, linkUp, marks, isVacant }) => {
+      // A drained bolt without machines lets nobody in, but a dead one may only be cut off.
+      const mayAdmit = id !== to.id && !marks.includes("orphaned") && (!isVacant || marks.includes("fenced"));
+      return mayAdmit && linkUp === false && !unheard.includes(name) && this.#unlinked.get(sent)?.includes(id) === true;
     });
     if (unnamed !== undefined)
       scene.fail("P6", to, `revokes a token, and does not say that ${unnamed.name} was not told`);

@@ -12,6 +12,7 @@ import type { Judge, Scene } from "../judge.ts";
 import type { AdminAnswer } from "../../../src/core/protocol/admin.ts";
 import { targetsOf } from "./bars.ts";
 import type { MoveOrders } from "./move-orders.ts";
+import type { AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import { isPretext } from "./obstacles.ts";
 import type { Placements } from "./placements.ts";
 import { reportOf, type BoltViews } from "./bolt-views.ts";
@@ -23,8 +24,9 @@ interface Held {
   readonly servedUs: number;
 }
 
-function knowsOtherBolt({ saved }: SimEnvoy, { id }: SimProcess): boolean {
-  return saved?.fallback?.message.endpoints.some(({ bolt }) => bolt !== id) === true;
+function knowsOtherBolt({ saved }: SimEnvoy, server: SimProcess): boolean {
+  const others = server.status()?.bolts.filter(({ id, marks }) => id !== server.id && !marks.includes("fenced")) ?? [];
+  return saved?.fallback?.message.endpoints.some(({ bolt }) => others.some(({ id }) => id === bolt)) === true;
 }
 
 export class DrainsJudge implements Judge {
@@ -34,12 +36,19 @@ export class DrainsJudge implements Judge {
   readonly #placements: Placements;
   /** For each open request about a drain, the placements at that bolt when it was sent. */
   readonly #held = new Map<SentRequest, ReadonlyMap<SimEnvoy, Held>>();
+  /** The last check-in of each machine, served or not. */
+  readonly #asked = new Map<SimEnvoy, { readonly by: SimProcess; readonly epoch: number; readonly atMs: number }>();
 
   constructor(scene: Scene, views: BoltViews, orders: MoveOrders, placements: Placements) {
     this.#scene = scene;
     this.#views = views;
     this.#orders = orders;
     this.#placements = placements;
+  }
+
+  onBoltReply(envoy: SimEnvoy, by: SimProcess, { type }: AgentRequest): void {
+    if (type === "check-in")
+      this.#asked.set(envoy, { by, epoch: by.epoch(), atMs: this.#scene.world.loop.nowUs / 1_000 });
   }
 
   onRequest(sent: SentRequest): void {
@@ -116,8 +125,12 @@ export class DrainsJudge implements Judge {
     if (held.size <= counted) return;
     // Nobody waits for a machine that is offline, if it is ephemeral or will find another bolt.
     const dueMs = (world.loop.nowUs - server.config.checkinUs) / 1_000;
+    const heardMs = (envoy: SimEnvoy): number => {
+      const asked = this.#asked.get(envoy);
+      return Math.max(envoy.servedMs ?? 0, asked?.by === server && asked.epoch === server.epoch() ? asked.atMs : 0);
+    };
     const isAwaited = (envoy: SimEnvoy): boolean =>
-      (envoy.isUp() && (envoy.servedMs ?? 0) > dueMs) || (!envoy.isEphemeral && !knowsOtherBolt(envoy, server));
+      (envoy.isUp() && heardMs(envoy) > dueMs) || (!envoy.isEphemeral && !knowsOtherBolt(envoy, server));
     const machines = [...held].flatMap(([envoy, { placement }]) =>
       envoy.placement() === placement && isAwaited(envoy) && this.#placements.dependsOnOwner(envoy) ? envoy : [],
     );

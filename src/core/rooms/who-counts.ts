@@ -60,7 +60,7 @@ export function isGivenUp(bolt: BoltId, { roster }: Pick<Counting, "roster">): b
 
 /** Whether orders miss this bolt while it is silent. */
 export function isInService(bolt: BoltId, world: Counting): boolean {
-  return !isLost(world.roster.view(), bolt) && !isVacant(bolt, world);
+  return !isGivenUp(bolt, world) && !isVacant(bolt, world);
 }
 
 /** Whether the bolt is vacant and has no stream to this one, so that it is not even asked. */
@@ -78,10 +78,13 @@ function isDrainedOrDead(bolt: BoltId, roster: Counting["roster"]): boolean {
   return state === "draining" || state === "fenced";
 }
 
-/** The other members that are not declared dead. The disk of one that is may be wiped at any time. */
-export function livingPeers({ roster, self }: Pick<Counting, "roster" | "self">): readonly BoltId[] {
-  const view = roster.view();
-  return view.members.flatMap(({ id }) => (id === self || isLost(view, id) ? [] : id));
+/** The members that are not declared dead. The disk of one that is may be wiped at any time. */
+export function livingMembers(world: Pick<Counting, "roster">, except: BoltId | null = null): readonly BoltId[] {
+  return world.roster.view().members.flatMap(({ id }) => (id === except || isGivenUp(id, world) ? [] : id));
+}
+
+export function livingPeers(world: Pick<Counting, "roster" | "self">): readonly BoltId[] {
+  return livingMembers(world, world.self);
 }
 
 /** The other members that are in service. */

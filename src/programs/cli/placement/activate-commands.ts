@@ -130,8 +130,7 @@ async function moveBack(
   const ordered = own > 0 ? await session.ask("rebalance", { rate }) : plan;
   const next = "vigocli spanner rebalance-status";
   // An earlier activation may have started moves that are still under way.
-  if (wait && others === 0)
-    await followRebalance(session, ordered, { title: `move back to ${name}`, next, to: bolt, isNeeded });
+  if (wait) await followRebalance(session, ordered, { title: `move back to ${name}`, next, to: bolt, isNeeded });
   const count = countText(own, "envoy");
   if (own > 0) session.note(wait ? `Moved ${count} back.` : `Moving ${count} back. To see the progress, run ${next}`);
   requireParts(ordered, isNeeded);

@@ -45,9 +45,10 @@ export function lowestMissing(scene: Scene, bolt: BoltId): number {
     if (fingerprint === rollout.wanted(hostname) && !isHeld) counts.applied++;
   }
   if (report !== undefined) lowest = Math.min(lowest, lowestNameless(report, named, rollout));
-  return last === undefined || countIn(last) > changedIn(fleet, rollout)
-    ? Math.min(lowest, lowestShort(scene))
-    : lowest;
+  // Only a copy from before the publish can lack a machine that the publisher has counted.
+  if (world.machines.copyTimeMs(bolt) >= rollout.version.wallMs) return lowest;
+  const mayLack = last === undefined || countIn(last) - last.asked.length > changedIn(fleet, rollout);
+  return mayLack ? Math.min(lowest, lowestShort(scene)) : lowest;
 }
 
 /** The machines that the candidate changes, by a report and by a fleet. */

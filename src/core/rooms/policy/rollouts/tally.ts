@@ -258,15 +258,17 @@ export function answersFor(scene: Scene, { hurt }: Tally): Pick<Progress, "bakin
   const { room, world } = scene;
   const baking: string[] = [];
   const judged: string[] = [];
-  for (const bolt of allBolts(scene))
+  for (const bolt of allBolts(scene)) {
+    const isOff = isAwayAndVacant(bolt, world);
     for (const envoy of bolt === world.self ? [] : (progressOf(scene, bolt)?.asked ?? [])) {
       const machine = room.machines.get(envoy);
       const watch = room.state.watches.get(envoy);
       // A bolt that runs finds the silence of its machines by itself.
-      const isHeir = (machine ?? watch) !== undefined && isAwayAndVacant(bolt, world);
+      const isHeir = isOff && (machine ?? watch) !== undefined;
       if (machine?.isOffline !== false && !isHeir) continue;
       const answers = watch !== undefined && watch.wave !== null && isAwaited(watch, scene) ? baking : judged;
       if (answers.length < reportLimits.answers) answers.push(shortKey(envoy));
     }
+  }
   return { baking: [...hurt.map(({ envoy }) => shortKey(envoy)), ...baking].slice(0, reportLimits.answers), judged };
 }

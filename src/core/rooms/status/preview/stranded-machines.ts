@@ -65,9 +65,3 @@ function seenElsewhere({ bolt, tree, agents }: ListedFleet): Sighting[] {
     return seenMs === undefined ? [] : { row, bolt, seenMs };
   });
 }
-
-/** The members that have not been declared dead. */
-export function livingBolts({ roster }: World, except: BoltId | null): Set<BoltId> {
-  const { members, fenced } = roster.view();
-  return new Set(members.flatMap(({ id }) => (id === except || fenced.has(id) ? [] : id)));
-}

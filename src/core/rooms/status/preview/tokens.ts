@@ -16,7 +16,7 @@ import type { World } from "../../context.ts";
 import { endpointsOf } from "../../fleet/envoys/check-in/endpoints.ts";
 import { isForOccasion } from "../../fleet/envoys/enrollment/lasting-tokens.ts";
 import type { Remaining } from "../../fleet/known-bolts.ts";
-import { livingBolts } from "./stranded-machines.ts";
+import { livingMembers } from "../../who-counts.ts";
 
 /** The tokens that this bolt knows, corrected and completed by what all bolts have listed. */
 export function withListed(
@@ -66,7 +66,7 @@ export function isWatched(token: Pick<UsableToken, "pattern" | "count" | "madeMs
  */
 export function narrowTokens(world: World, tokens: readonly UsableToken[]): PreviewedToken[] {
   if (tokens.length === 0) return [];
-  const living = new Set([...livingBolts(world, null)].map(shortKeyOf));
+  const living = new Set(livingMembers(world).map(shortKeyOf));
   const countOf = (keys: readonly string[]): number => keys.filter((key) => living.has(key)).length;
   const fresh = countOf(endpointsOf(world, enrollmentTokenLimits.bolts).map(({ bolt }) => shortKeyOf(bolt)));
   return [...newestByPattern(tokens).values()]

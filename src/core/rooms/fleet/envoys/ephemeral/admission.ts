@@ -10,6 +10,7 @@ import * as refusals from "../refusals.ts";
 import { isUndone } from "../removals/enforcement.ts";
 import type { EnvoysRoom } from "../state.ts";
 import { bannedRefusal } from "./bans.ts";
+import { takesMachines } from "../../../who-counts.ts";
 
 /** EP-101. Earlier agents do not compute the name, so the refusal gives it. */
 export function whyNotItsName({ envoy, hostname }: FleetKey, { pattern }: EnrollmentToken): Refusal | null {
@@ -50,7 +51,7 @@ export function substituteFor(key: FleetKey, world: World): BoltId | undefined {
   if (self === null || owner === self || (owner !== undefined && links.has(owner)) || !isEphemeral(key))
     return undefined;
   if (roster.routing().claims(key.hostname).length === 0) return undefined;
-  const { members, fenced } = roster.view();
+  const { members } = roster.view();
   const others = members.flatMap(({ id }) => (links.has(id) && accepts(world, id) ? [id] : []));
-  return [self, ...others].find((bolt) => !fenced.has(bolt) && roster.profile(bolt)?.message.state === "active");
+  return [self, ...others].find((bolt) => roster.profile(bolt) !== undefined && takesMachines(bolt, world));
 }

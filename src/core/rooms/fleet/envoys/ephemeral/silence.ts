@@ -26,7 +26,7 @@ export function isOfflineEphemeral(room: EnvoysRoom, envoy: EnvoyId, { now, conf
 /** Called for a check-in that is not served. */
 export function noteAsked({ ephemeral, ledger, handed }: EnvoysRoom, envoy: EnvoyId, { now }: World): void {
   const departure = handed.machines.get(envoy);
-  if (departure?.from === null) handed.machines.set(envoy, { ...departure, hasAsked: true });
+  if (departure?.from === null) handed.machines.set(envoy, { ...departure, askedAt: now });
   const machine = ephemeral.machines.get(envoy);
   if (machine !== undefined && ledger.get(envoy)?.record.state.type === "moved")
     ephemeral.machines.set(envoy, { ...machine, changedAt: now, silentSince: null, hasAsked: true });

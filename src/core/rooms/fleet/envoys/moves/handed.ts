@@ -31,8 +31,8 @@ export interface Handed extends Omit<LastState, "heard" | "isPushed"> {
   readonly from: BoltId | null;
   /** When this process learned that the machine was let go. */
   readonly at: Micros;
-  /** At the source, and not stored: whether the agent has asked here since, and whether the target has its runs. */
-  readonly hasAsked?: boolean;
+  /** At the source, and not stored: when the agent last asked here since, and whether the target has its runs. */
+  readonly askedAt?: Micros;
   readonly areRunsFetched?: boolean;
 }
 
@@ -59,7 +59,7 @@ export interface HandedState {
   overdueAt: Micros | null;
 }
 
-type Stored = Omit<Handed, "health" | "at" | "hasAsked" | "areRunsFetched">;
+type Stored = Omit<Handed, "health" | "at" | "askedAt" | "areRunsFetched">;
 
 const storedForm = recordForm<Stored>({
   to: recordForm<Placement>({ fence: isCount, generation: isCount, owner: idForm() }),

@@ -5,11 +5,10 @@ import { isOfflineEphemeral } from "../ephemeral/silence.ts";
 import { silenceOf } from "../records/absent.ts";
 import type { EnvoysRoom } from "../state.ts";
 
-/** A machine that has asked here since its hand-over runs, and may be unable to reach its target. */
+/** A machine that goes on asking here after its hand-over runs, and may be unable to reach its target. */
 export function isOffline(room: EnvoysRoom, envoy: EnvoyId, world: World): boolean {
   if (room.ephemeral.machines.has(envoy)) return isOfflineEphemeral(room, envoy, world);
-  const { hasAsked = false, at = world.now } = room.handed.machines.get(envoy) ?? {};
-  if (hasAsked) return false;
-  const silence = world.now - Math.max(at, room.served.listensSince());
-  return room.absent.heard.get(envoy)?.isOffline === true || silence >= silenceOf(world);
+  const { askedAt, at = world.now } = room.handed.machines.get(envoy) ?? {};
+  const silence = world.now - Math.max(askedAt ?? at, room.served.listensSince());
+  return (askedAt === undefined && room.absent.heard.get(envoy)?.isOffline === true) || silence >= silenceOf(world);
 }
