@@ -10,7 +10,7 @@ steps:
   - {at: 20s, do: enroll, on: b3, hostname: "lap.b3.example.com", site: home}
   - {at: 590s, fault: partition, groups: [[home], [b2]], until: 620s}
   - {at: 10m, do: drain, on: b1, bolt: b3, to: b2}
-  - {at: 10m1s, do: switch-off-drained, on: b1, bolt: b3, until: 20m}
-  - {at: 615s, fault: agent-crash, envoys: lap.b3.example.com, until: 25m}
+  - {at: 10m1s, do: switch-off-drained, on: b1, bolt: b3, until: 30m}
+  - {at: 615s, fault: agent-crash, envoys: lap.b3.example.com, until: 35m}
 expect:
-  - {at: 19m, expect: {bolt: b3, up: false}}
+  - {at: 29m, expect: {bolt: b3, up: false}}

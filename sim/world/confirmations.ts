@@ -1,5 +1,5 @@
 /** What the answer to an order promises about other disks than that of its bolt. */
-import type { RowId } from "../../src/core/kernel/id.ts";
+import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 import type { AdminAnswer } from "../../src/core/protocol/admin.ts";
 import type { SimProcess } from "./process.ts";
 
@@ -26,11 +26,16 @@ export function unconfirmedBy(answer: AdminAnswer | { readonly type: "no process
   return "unconfirmed" in answer ? answer.unconfirmed.map(({ name }) => name) : [];
 }
 
+/** The bolts that this server calls vacant, and so does not wait for. P10 judges whether they are. */
+export function vacantAt(server: SimProcess): BoltId[] {
+  return server.status()?.bolts.flatMap(({ id, isVacant }) => (isVacant ? id : [])) ?? [];
+}
+
 /** Whether the answer says that another member has the order. It does not if the bolt may have had nobody to wait for. */
 export function isOnSecondDisk(answer: AdminAnswer, by: SimProcess, all: readonly SimProcess[]): boolean {
   const view = by.bolt()?.roster.view();
   if (view === undefined || !waiting.has(answer.type)) return false;
-  const vacant = by.status()?.bolts.flatMap(({ id, isVacant }) => (isVacant ? id : [])) ?? [];
+  const vacant = vacantAt(by);
   const isAwaited = ({ id, config, disk }: SimProcess): boolean =>
     id !== by.id &&
     view.byId.get(id)?.standing.status === "member" &&

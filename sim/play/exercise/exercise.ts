@@ -6,6 +6,7 @@ import type { z } from "zod";
 import type { BoltId } from "../../../src/core/kernel/id.ts";
 import { secondUs, micros } from "../../../src/core/kernel/time.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
+import type { StatusReport } from "../../../src/core/protocol/status.ts";
 import { Spanner } from "../../promises/repaired/spanner.ts";
 import { faultSchema } from "../../scenario/fault-forms.ts";
 import type { eventSchema, ScenarioEvent, WithoutMoment } from "../../scenario/grammar.ts";
@@ -52,11 +53,13 @@ export class Exercise {
     return this.inTurn(this.spanner.members)?.name ?? "";
   }
 
-  /** Whether one bolt is away, and no other is silent. Answers then have to be those of a whole spanner. */
+  /** Whether one bolt is away, no other is silent, and no machine has lost its bolt. Answers then have to be those of a whole spanner. */
   isWhole(): boolean {
     const present = [this.away, ...this.spanner.members].map((one) => one?.id);
     const isPresent = ({ id }: { readonly id: BoltId }): boolean => present.includes(id);
-    return this.away !== null && this.spanner.members.every((one) => one.status()?.bolts.every(isPresent));
+    const lacksNothing = (status: StatusReport | null): boolean =>
+      status !== null && status.unserved === undefined && status.bolts.every(isPresent);
+    return this.away !== null && this.spanner.members.every((one) => lacksNothing(one.status()));
   }
 
   /** Plays a step or fault, and waits until its requests are answered. */

@@ -13,6 +13,7 @@ import { MemberList } from "../members/member-list.ts";
 import { areInTouch, canWrite } from "../members/bolt-views.ts";
 import { StoredLog } from "./stored-log.ts";
 import { staleIntervals } from "../../world/calm.ts";
+import { vacantAt } from "../../world/confirmations.ts";
 
 /** Something that has an entry in the removal log. */
 export interface News {
@@ -104,7 +105,8 @@ export class Knowledge {
       const isPeer = one !== server && !isOutside(one) && one.outline()?.phase !== "unadmitted";
       return !isPeer || this.knows(one, news, start.atUs);
     });
-    return isWithinWait && isAtAllPeers && before.some((peer) => now.includes(peer));
+    const vacant = vacantAt(server);
+    return isWithinWait && isAtAllPeers && before.some((peer) => now.includes(peer) && !vacant.includes(peer));
   }
 
   /** The limitation by which a bolt need not know any of this news. */

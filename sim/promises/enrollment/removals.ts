@@ -224,7 +224,8 @@ function servesBlindly({ history }: GroundTruth["scene"], server: SimProcess, re
     );
   const peers =
     status?.bolts.filter(
-      ({ id, marks }) => id !== server.id && !marks.includes("fenced") && !marks.includes("orphaned") && !isNew(id),
+      ({ id, marks, isOutOfService }) =>
+        id !== server.id && !isOutOfService && !marks.includes("orphaned") && !isNew(id),
     ) ?? [];
   const isAlone = peers.length > 0 && peers.every(({ ageMs, linkUp }) => ageMs === null && linkUp !== true);
   return isAlone && status?.removalsUnchecked !== true;

@@ -22,6 +22,7 @@ import { judgeEnrolled, judgeUnmatched } from "./unmatched.ts";
 import { judgeUnable } from "./unable.ts";
 import { judgeSameMachines } from "./same-machines.ts";
 import { signOutJudge } from "./sign-outs.ts";
+import { vacantAt } from "../../world/confirmations.ts";
 
 const questions =
   /^(?:envoys|envoy-counts|envoy-show|runs|run-show|run-failures|run-failing|run-trend|journal-list|journal-verify)$/u;
@@ -113,10 +114,6 @@ export function readJudges(scene: Scene): Judge[] {
 function membersOf(server: SimProcess): Reading["members"] {
   const status = server.status();
   return status?.phase === "member" ? status.bolts.map(({ id }) => id) : [];
-}
-
-function vacantAt(server: SimProcess): Reading["vacant"] {
-  return server.status()?.bolts.flatMap(({ id, isVacant }) => (isVacant ? id : [])) ?? [];
 }
 
 /** Notes how things stand before a question. Returns the function that makes a reading of the answer. */

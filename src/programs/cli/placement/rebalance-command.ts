@@ -98,10 +98,10 @@ function orderedText(answer: Rebalance): string {
 /** What to say once the ordered moves are done. A plan lacks the targets of envoys that were under way already. */
 function movedTexts({ bolts }: Rebalance, status: StatusJson): readonly string[] {
   return bolts.flatMap(({ name, report }) => {
-    if (report === null || report.left + report.underway === 0) return [];
+    if (report === null || report.left + awaitedIn(report) === 0) return [];
     const targets = [...new Set(report.plan.map(({ to }) => nameOf(status, to)))];
-    const to = report.underway === 0 && targets.length > 0 ? ` to ${targets.join(", ")}` : "";
-    return [`Moved ${countText(report.left + report.underway, "envoy")} from ${name}${to}.`];
+    const to = awaitedIn(report) === 0 && targets.length > 0 ? ` to ${targets.join(", ")}` : "";
+    return [`Moved ${countText(report.left + awaitedIn(report), "envoy")} from ${name}${to}.`];
   });
 }
 

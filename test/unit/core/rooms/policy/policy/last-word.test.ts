@@ -160,6 +160,8 @@ test("PO-103 a fix does not replace what the fenced bolt may have published afte
   fence(west, east);
   publish(west, "fix");
   east.receiveRows(west.rows());
+  // It publishes only once it has nobody to ask for a second opinion.
+  fence(east, west);
   publish(east, "aware");
   expect(checkIn(west, "web", unaware).type).toBe("policy");
   expect(checkIn(west, "db", givenBy(east)).type).toBe("same");
