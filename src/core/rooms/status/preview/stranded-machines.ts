@@ -9,7 +9,6 @@ import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
 import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import { hasEphemeralForm } from "../../../pattern/ephemeral.ts";
 import type { ListedFleet } from "../../../protocol/machines.ts";
-import type { World } from "../../context.ts";
 import { strandedBy, type Remaining } from "../../fleet/known-bolts.ts";
 import type { PolicyWorld } from "../../policy/world.ts";
 
