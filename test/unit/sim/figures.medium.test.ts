@@ -250,15 +250,16 @@ test("the report has the figures beside the verdict", () => {
   );
 });
 
-test("a drain is timed until its last machine has arrived, and moves are counted", () => {
+test("a drain is timed until its last machine has arrived or is offline, and moves are counted", () => {
   const off = { at: "15s", fault: "agent-crash", envoys: "web1.b3.*", until: "80s" };
-  const figures = figuresAfter([machines, off, { at: "20s", do: "drain", on: "b1", bolt: "b3" }]);
+  const drain = { at: "20s", do: "drain", on: "b1", bolt: "b3" };
+  const figures = figuresAfter([machines, off, drain]);
   expect(figures.machines_moved).toBe(2);
-  expect(figureTable.drain_time.read(figures)).toBeGreaterThan(60_000);
-  expect(figureTable.drain_time.read(figures)).toBeLessThan(75_000);
-  const { until: _, ...forGood } = off;
-  const endless = figuresAfter([machines, forGood, { at: "20s", do: "drain", on: "b1", bolt: "b3" }]);
-  expect([figureTable.drain_time.read(endless), endless.machines_moved]).toEqual(["never", 1]);
+  expect(figureTable.drain_time.read(figures)).toBeGreaterThan(15_000);
+  expect(figureTable.drain_time.read(figures)).toBeLessThan(40_000);
+  const fullTargets = ["b1", "b2"].map((bolt) => ({ at: "19s", fault: "disk-full", bolt }));
+  const endless = figuresAfter([machines, ...fullTargets, { ...drain, on: "b3" }]);
+  expect([figureTable.drain_time.read(endless), endless.machines_moved]).toEqual(["never", 0]);
 });
 
 test("a rollout is timed until its finish, and a bad version counts the machines that it reached", () => {

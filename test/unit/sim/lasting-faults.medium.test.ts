@@ -71,10 +71,11 @@ test.each([[[]], [["{at: 60s, fault: isolate, bolts: b3}"]]])(
 );
 
 test.each(["takeover", "remove"])("a machine waits until it has had the time to learn of a %s", (order) => {
-  const steps = ["{at: 60s, fault: crash, bolt: b4}", `{at: 61s, do: ${order}, on: b1, bolt: b4}`];
+  const steps = ["{at: 60s, fault: power-cut, bolt: b4}", `{at: 61s, do: ${order}, on: b1, bolt: b4}`];
   const verdict = playLines([
     ...head.map((line) => line.replace("checkin: 30s", "checkin: 10m")),
     ...steps.map((step) => `  - ${step}`),
+    "settle: 30s",
   ]);
   expect([found(verdict), verdict.waiting]).toEqual(["", [expect.objectContaining({ bolt: "b4" })]]);
 });

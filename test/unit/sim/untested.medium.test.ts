@@ -23,8 +23,8 @@ function violations(steps: object[], more = {}) {
 const takeover = { at: "10s", id: "early", do: "takeover", on: "b1", bolt: "b2" };
 const machines = { at: "5s", do: "enroll", on: "b1", envoys: 2, hostname: "web{n}.b1.example.com" };
 const drain = [
-  { at: "30s", do: "drain", on: "b2", bolt: "b1" },
-  { at: "31s", do: "switch-off-drained", on: "b2", bolt: "b1", until: "5m" },
+  { at: "30s", do: "drain", on: "b1", bolt: "b1" },
+  { at: "31s", do: "switch-off-drained", on: "b1", bolt: "b1", until: "5m" },
 ] as const;
 
 test.each([
@@ -52,7 +52,7 @@ test.each([
   ],
   [
     "waits for a drain that never ends",
-    [machines, { at: "20s", fault: "agent-crash", envoys: "web1.*" }, ...drain],
+    [machines, { at: "29s", fault: "disk-full", bolt: "b2" }, ...drain],
     'ended with "not drained"',
   ],
 ])("SM-104 a step that %s fails the run, unless the file allows refusals", (_, steps, text) => {

@@ -49,12 +49,13 @@ test("EN-4 T32 a hostname is kept for an envoy that moved; once it is out anothe
   expect(ownersOf(verdict)).toEqual(["", "b1"]);
 });
 
-test("without the serving bolt nothing is changed; another one that is away learns of it by itself", () => {
+test("a bolt that is down learns of a removal by itself, also the serving one", () => {
   const crash = (bolt: string): string => `  - {at: 65s, fault: crash, bolt: ${bolt}, until: 90s}`;
   const without = playLines([...three, moved, crash("b3"), out("80s", "b2", "out"), "settle: 60s"]);
   expect(without.violations).toEqual([]);
-  expect(codes(without, "out")).toEqual(["UNREACHABLE"]);
-  expect(ownersOf(without)).toEqual(["b3"]);
+  expect(codes(without, "out")).toEqual(["taken-out"]);
+  expect([...without.run.unconfirmed]).toEqual(["out"]);
+  expect(ownersOf(without)).toEqual([""]);
   const late = [out("80s", "b2", "out"), another("95s"), "settle: 120s"];
   const rest = playLines([...three, moved, crash("b1"), ...late]);
   expect(rest.violations).toEqual([]);
@@ -94,14 +95,12 @@ test("PL-19 who belonged to a dead bolt is out everywhere, adopted or gone as we
       '  - {at: 30s, do: enroll, on: b3, envoys: 2, hostname: "web{n}.b3.example.com", beside: b1}',
       ...(isGone ? ["  - {at: 60s, fault: agent-crash, envoys: web1.b3.example.com}"] : []),
       "  - {at: 65s, fault: power-cut, bolt: b3}",
-      gone("80s", "b2", "early"),
       "  - {at: 90s, do: takeover, on: b1, bolt: b3}",
       gone("150s", "b2", "out"),
       gone("160s", "b1", "again"),
       "settle: 40s",
     ]);
-    // Until the bolt is fenced it may serve its envoys.
-    expect(codes(verdict, "early", "out", "again")).toEqual(["UNREACHABLE", "taken-out", "ENVOY_REMOVED"]);
+    expect(codes(verdict, "out", "again")).toEqual(["taken-out", "ENVOY_REMOVED"]);
     for (const on of ["b1", "b2"]) {
       expect(listOf(verdict, on, { readPreference: local }).envoys.map(({ hostname }) => hostname)).toEqual([
         "web2.b3.example.com",
