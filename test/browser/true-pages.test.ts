@@ -163,16 +163,15 @@ test("a frozen machine is shown the version that it keeps, and orders can be tra
   expect(await mainText()).toMatch(/config-rollback .*back to version 1/u);
 });
 
-test("a machine that has only begun to move is on its way, and one that stays away is not", async () => {
+test("a machine that has only begun to move is on its way, and one that stays away holds up no drain", async () => {
   const agent = await started("web1.north");
   await ann.visit("/spanner/bolts/north/drain");
   await ann.sees("1 envoy will move");
   agent.signal("SIGSTOP");
   await ann.confirm(/On its way|NOT_ARRIVED/u);
   expect.soft(await mainText()).not.toContain("Start the machine");
-  await ann.sees("Start the machine, or remove it");
+  await ann.sees("north can be switched off");
   agent.signal("SIGCONT");
-  await ann.sees("All envoys have arrived");
   await ann.visit("/spanner");
   await ann.sees("as seen by east: 3 online");
 });
