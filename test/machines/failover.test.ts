@@ -22,7 +22,8 @@ async function loseNoRun(pair: Pair): Promise<void> {
   // Each was taken at its next request; one answer may have been on its way.
   expect(waits().filter((count, at) => count > (before[at] ?? 0) + 1)).toEqual([]);
   expect(await pair.missingRuns(standby)).toEqual([]);
-  expect(await order(standby, `runs list --envoy ${agents[0]?.hostname ?? ""}`)).toContain("from the copy");
+  const listed = await order(standby, `runs list --envoy ${agents[0]?.hostname ?? ""} --limit 100`);
+  expect(listed, "the runs at the primary are listed").toMatch(/ one +\w+$/mu);
 }
 
 /** Each check-in was served by the one owner that the agent had then, and all end up at the primary alone. */
