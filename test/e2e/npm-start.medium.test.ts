@@ -42,7 +42,7 @@ test("a bad publish halts, machines are moved, and one more is enrolled, by the 
   const [, config = ""] = /export VIGO_CONFIG_FILE=(\S+)/u.exec(started.output()) ?? [];
   const [, block = ""] = /^Move machines.*\n([^]*?)\n\n/mu.exec(started.output()) ?? [];
   const commands = block.split("\n").filter((line) => line.startsWith("  npx "));
-  expect(commands).toHaveLength(8);
+  expect(commands).toHaveLength(7);
   const env = { ...process.env, VIGO_CONFIG_FILE: config };
   const typed = (line: string): string => {
     const { status, stdout, stderr } = spawnSync("sh", ["-c", line], { cwd: root, env, encoding: "utf8" });

@@ -17,8 +17,9 @@ bolts: {count: 2, each: {b1: {config: server.yaml}}}
 settle: 90s
 steps:
   - {at: 0s, do: found, on: b1}
-  - {at: 1s, do: admit, bolts: all, by: b1}
-  - {at: 5s, do: enroll, on: b1, envoys: 4, hostname: "m{n}.fra.example.com", off: 25%}
+  - {at: 1s, do: enroll, on: b1, envoys: 4, hostname: "m{n}.fra.example.com", off: 25%}
+  # The machine that is off knows only b1, so a drain waits for it.
+  - {at: 18s, do: admit, bolts: all, by: b1}
 `,
   "drain.yaml": `name: a drain
 extends: fleet/fleet.yaml
