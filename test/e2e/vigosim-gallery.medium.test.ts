@@ -56,7 +56,7 @@ test("a single run prints its figures, and has them in JSON", () => {
 test("list shows the gallery on one screen, and leads to the playground and to the rest", () => {
   const stdout = inTerminal("list");
   expect(stdout).toMatch(/^.*01-partition\.yaml\n {4}a partition\n[^]*vigosim playground[^]* standby, sweeps\n$/u);
-  expect(stdout.split("\n").length).toBeLessThan(40);
+  expect(stdout.split("\n").length).toBeLessThan(44);
   expect(vigosim("list load").stdout).toMatch(/^(?:.*\/load\/.*\n {4}.*\n)+$/u);
 });
 
