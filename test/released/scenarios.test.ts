@@ -11,8 +11,10 @@ import { longTest } from "../support/timeouts.ts";
 import { claimsSomething } from "../support/shipped-scenarios.ts";
 import { git } from "./releases.ts";
 
-/** These run releases before the last one, or expect what a bolt did only for their sake. */
 const leftOut = [
+  // This expects a drain to wait for machines that are off and know another bolt. The changelog says that it does not.
+  "found/fleet/a-bolt-is-not-called-drained-too-early.yaml",
+  // These run releases before the last one, or expect what a bolt did only for their sake.
   "releases/",
   "found/membership/a-bolt-with-an-old-number-is-warned-of.yaml",
   "roster/hidden-admission-after-a-restart.yaml",

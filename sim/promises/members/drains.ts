@@ -1,6 +1,7 @@
 /**
- * Checks drains (P7, P2). A bolt that is called drained has no machine that depends on it: one that
- * checks in there, or knows no other bolt. The state that a drain shows is one that its orders allow, also after restarts, and a drain that nothing holds up comes to its end.
+ * Checks drains (P7, P2). A bolt that is called drained has no machine that depends on it: one that checks in there, or
+ * knows no other bolt. The state that a drain shows is one that its orders allow, also after restarts, and a drain that
+ * nothing holds up comes to its end.
  */
 import type { Placement } from "../../../src/core/fleet-model/placement.ts";
 import type { MoveReport } from "../../../src/core/protocol/moves.ts";

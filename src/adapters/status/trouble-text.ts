@@ -5,15 +5,11 @@ import type { SignatureReport, VersionReport } from "../../core/protocol/policy.
 import { restPattern } from "../../core/roster/rest.ts";
 import { countText, progressText, shortId } from "../wording/amount-text.ts";
 import type { BoltJson, StatusJson } from "./status-json.ts";
+import { activateCommand, declareDeadCommand } from "../../core/protocol/bolt-advice.ts";
 
 /** Whether a bolt was declared dead and is silent, so that others adopt its envoys. */
 export function isDead({ marks }: Pick<BoltJson, "marks">): boolean {
   return marks.includes("fenced") && marks.includes("stale");
-}
-
-/** The command that ends the drained and the dead state of a bolt. */
-export function activateCommand(name: string): string {
-  return `vigocli spanner bolt activate ${name}`;
 }
 
 /** The one command that helps with a silent bolt, as a sentence without its period. */
@@ -21,7 +17,7 @@ export function silentBoltAdvice(status: StatusJson, { id, name, isOutOfService 
   if (isOutOfService) return `When it is back, run ${activateCommand(name)}`;
   const standby = status.bolts.find((one) => one.id === status.standbys?.[id]);
   return standby === undefined || standby.linkUp === false || standby.isOutOfService
-    ? `If it stays down, run vigocli spanner bolt drain ${name} --dead`
+    ? `If it stays down, run ${declareDeadCommand(name)}`
     : `If it stays down, run vigocli server promote ${name} on ${standby.name}`;
 }
 

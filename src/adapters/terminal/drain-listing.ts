@@ -56,7 +56,7 @@ export function drainHeading(report: Report, name: string): readonly HeadingLine
   const lines: HeadingLine[] = [
     ["bolt", `${name} (${shortId(bolt)})`],
     ["state", state],
-    ["to go", countText(left, "envoy")],
+    [state === "active" ? "serves" : "to go", countText(left, "envoy")],
     ["under way", countText(underway, "envoy")],
   ];
   if (unawaited !== undefined) lines.push(["not awaited", countText(unawaited, "offline envoy")]);

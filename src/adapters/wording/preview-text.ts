@@ -9,6 +9,7 @@ import {
 } from "../../core/protocol/server-changes.ts";
 import { countText, namesText, shortId } from "./amount-text.ts";
 import { renewalCommand } from "./token-text.ts";
+import { activateCommand } from "../../core/protocol/bolt-advice.ts";
 
 /** `unknown`: the server gave no preview. `port` is known only after a join. */
 export const warningSubjects = [
@@ -117,7 +118,7 @@ function standInWarnings({
     `${away}, no bolt stands in for these hostnames, so new machines wait: ${named}`;
   const next =
     "a stand-in is an active bolt that policy.accept of the absent bolt allows, and neither of them may run " +
-    `${lastRelease}. Without one, enroll such machines after \`vigocli spanner bolt activate ${boltName}\``;
+    `${lastRelease}. Without one, enroll such machines after \`${activateCommand(boltName)}\``;
   return naming("owners", [...patterns, ...groups, ...machines], says, next);
 }
 

@@ -1,5 +1,6 @@
 /** What it means that other bolts have not confirmed an order, in the words of vigocli and the pages. */
 import type { Unheard } from "../../core/protocol/confirmation.ts";
+import { declareDeadCommand } from "../../core/protocol/bolt-advice.ts";
 
 export type NamedBolt = Omit<Unheard, "bolt">;
 
@@ -41,9 +42,9 @@ const namedMax = 10;
 export function unconfirmedText(verb: string, bolts: readonly NamedBolt[]): { message: string; next: string } {
   const more = bolts.length > namedMax ? `; and ${bolts.length - namedMax} more` : "";
   const who = bolts.slice(0, namedMax).map(unheardText).join("; ") + more;
-  const gone = bolts.length === 1 ? bolts[0]?.name : "NAME";
+  const gone = (bolts.length === 1 ? bolts[0]?.name : undefined) ?? "NAME";
   // A bolt that has left can declare nobody dead.
-  const ifGone = verb === "leave" ? "" : `. If a bolt is gone for good, run vigocli spanner bolt drain ${gone} --dead`;
+  const ifGone = verb === "leave" ? "" : `. If a bolt is gone for good, run ${declareDeadCommand(gone)}`;
   const risk = risks[verb];
   // Only the bolt that made an invite can revoke it.
   const meanwhile =

@@ -31,15 +31,10 @@ export function takesMachines(bolt: BoltId, { roster }: Pick<Counting, "roster">
  */
 export function isVacant(bolt: BoltId, world: Counting): boolean {
   if (bolt === world.self || !isDrainedOrDead(bolt, world.roster)) return false;
-  return !holdsUpWrites(bolt, world) && world.machines.hasNone(bolt);
+  return waitingPrimaries(bolt, world).length === 0 && world.machines.hasNone(bolt);
 }
 
-/** Whether the bolt is the standby of a primary with `sync: one`, whose writes wait for it. */
-export function holdsUpWrites(bolt: BoltId, world: Omit<Counting, "machines" | "links">): boolean {
-  return waitingPrimaries(bolt, world).length > 0;
-}
-
-/** Those primaries. One that is no member any more writes nothing. */
+/** The primaries with `sync: one` whose writes wait for this standby. One that is no member any more writes nothing. */
 export function waitingPrimaries(bolt: BoltId, { roster, self, copy }: Omit<Counting, "machines" | "links">): BoltId[] {
   const { standbys, standIns } = roster.view();
   return [...standbys.keys()].filter((primary) => {
@@ -81,6 +76,11 @@ function isDrainedOrDead(bolt: BoltId, roster: Counting["roster"]): boolean {
 /** The members that are not declared dead. The disk of one that is may be wiped at any time. */
 export function livingMembers(world: Pick<Counting, "roster">, except: BoltId | null = null): readonly BoltId[] {
   return world.roster.view().members.flatMap(({ id }) => (id === except || isGivenUp(id, world) ? [] : id));
+}
+
+/** The members that take machines. Any other may be switched off at any time. */
+export function activeMembers(world: Pick<Counting, "roster">, except: BoltId | null): Set<BoltId> {
+  return new Set(livingMembers(world, except).filter((bolt) => takesMachines(bolt, world)));
 }
 
 export function livingPeers(world: Pick<Counting, "roster" | "self">): readonly BoltId[] {

@@ -1,6 +1,10 @@
-/** Says why a bolt has no stand-in, in the same words for a machine that has to wait and for `route explain`. */
+/** Says why a bolt takes no machines and has no stand-in, in the same words for a machine that has to wait and for `route explain`. */
 import { lastRelease } from "../kernel/oldest-peer.ts";
 import type { PinStatus, Routing } from "./routing.ts";
+
+export function whyAway({ state }: PinStatus): string {
+  return state === "fenced" ? "was declared dead" : "was drained";
+}
 
 export function whyNoStandIn(routing: Routing, { bolt }: PinStatus): string {
   const { members, standIns, onLastRelease } = routing.input;

@@ -16,6 +16,7 @@ import type { CallId, World } from "../context.ts";
 import type { MemberReply } from "../gather.ts";
 import { mayBeForgotten, peersInService } from "../who-counts.ts";
 import type { ConfirmationContext, Held, SecondOpinion } from "./state.ts";
+import { declareDeadCommand } from "../../protocol/bolt-advice.ts";
 
 /** What this file needs of the other rooms. */
 export interface OpinionSources {
@@ -93,7 +94,7 @@ function outOfDate(peers: readonly BoltId[], world: World): Refusal {
     code: "BOLT_CUT_OFF",
     message: `Bolt ${ownName(world)} was out of service, and has not caught up with a bolt in service yet; nothing was changed.`,
     value: names.toSorted().slice(0, 10).join(", "),
-    next: `try again once it reaches one of these. If they are gone, run vigocli spanner bolt drain ${other} --dead there`,
+    next: `try again once it reaches one of these. If they are gone, run ${declareDeadCommand(other)} there`,
     retryAfterS: 1,
   };
 }

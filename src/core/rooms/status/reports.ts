@@ -11,11 +11,12 @@ import type { AdminAnswer } from "../../protocol/admin.ts";
 import type { PinReport, RouteReport } from "../../protocol/moves.ts";
 import type { UndoneReport } from "../../protocol/status.ts";
 import { nameIn, nameOf } from "../../roster/names.ts";
-import { whyNoStandIn } from "../../roster/no-stand-in.ts";
+import { whyNoStandIn, whyAway } from "../../roster/no-stand-in.ts";
 import { restPattern } from "../../roster/rest.ts";
 import type { PatternOwner, Route, PinStatus, Routing } from "../../roster/routing.ts";
 import { rowText } from "../../roster/row-text.ts";
 import type { World } from "../context.ts";
+import { activateCommand } from "../../protocol/bolt-advice.ts";
 
 const nearestShown = 3;
 
@@ -82,14 +83,14 @@ function standInOf(routing: Routing, bolt: BoltId): RouteReport["standIn"] {
 
 function awayReason(routing: Routing, away: PinStatus): string {
   const standIn = standInOf(routing, away.bolt);
-  const belongs = `It belongs to ${away.name}, which is ${away.state}`;
+  const belongs = `It belongs to ${away.name}, which ${whyAway(away)}`;
   return standIn === undefined
     ? `${belongs}, and ${whyNoStandIn(routing, away)}. A new machine waits.`
     : `${belongs}; its stand-in ${standIn.name} enrolls a new machine.`;
 }
 
 function afterActivation({ name }: PinStatus): string {
-  return `After \`vigocli spanner bolt activate ${name}\`, that bolt would own the hostname again.`;
+  return `After \`${activateCommand(name)}\`, that bolt would own the hostname again.`;
 }
 
 function reason(owned: Route | undefined, pin: PinStatus | undefined, others: number): string {

@@ -12,11 +12,11 @@ import { encodePolicy } from "../../../core/policy/codec.ts";
 import { toHex } from "../../../core/kernel/hex.ts";
 import { reaches, showPublished, type PublishOptions } from "../policy/publish-output.ts";
 import type { Session } from "../session.ts";
-import { awaitBriefly } from "../standby/pair-session.ts";
 import { draftOf, dutiesOf, missingSignatures, noAuthor, signersFor } from "./draft.ts";
 import { fetchVersion, ownStacks, readOwnStacks, requireEditions, type Fetched } from "./live.ts";
 import { newestKnown, rememberedLists } from "./memory.ts";
 import { release } from "./release.ts";
+import { awaitBriefly } from "../brief-waits.ts";
 
 export async function restore(session: Session, options: PublishOptions): Promise<void> {
   const known = newestKnown(session);

@@ -2,7 +2,7 @@
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
 import type { ChangeWarning } from "../../../adapters/wording/preview-text.ts";
 import { refusalIn, type Session } from "../session.ts";
-import { pauseMs, triesMax } from "../standby/pair-session.ts";
+import { pauseMs, triesMax } from "../brief-waits.ts";
 
 /** Waits briefly for the first bolt that has tried. The join is done, so neither a refusal nor Ctrl-C fails it. */
 export async function closedPortWarnings(session: Session): Promise<ChangeWarning[]> {

@@ -13,7 +13,6 @@ import type { CliHost } from "../host.ts";
 import { askStatus } from "../members/status.ts";
 import { rateOf } from "../option-values.ts";
 import { badUsage, type Session } from "../session.ts";
-import { awaitBriefly } from "../standby/pair-session.ts";
 import {
   askStanding,
   awaitUnmarked,
@@ -25,6 +24,8 @@ import {
   type Standing,
 } from "./back-in-service.ts";
 import { followRebalance, plannedIn, requireAccepted, requireParts, type Rebalance } from "./follow.ts";
+import { activateCommand } from "../../../core/protocol/bolt-advice.ts";
+import { awaitBriefly } from "../brief-waits.ts";
 
 export interface Outputs {
   readonly "spanner bolt activate": Mutation<"drain", "report">;
@@ -56,11 +57,7 @@ function addActivate(group: Command, host: CliHost): void {
   attachMutation<ActivateOptions>(command, host, async (session, options, [text = ""]) => {
     const { move, wait, dryRun } = options;
     if (wait && !move)
-      throw badUsage(
-        "With --no-move there is nothing to wait for.",
-        "--wait",
-        `vigocli spanner bolt activate ${text} --no-move`,
-      );
+      throw badUsage("With --no-move there is nothing to wait for.", "--wait", `${activateCommand(text)} --no-move`);
     const before = await askStanding(session, text);
     const { bolt } = before;
     const name = nameOf(await askStatus(session), bolt);
@@ -111,7 +108,7 @@ async function moveBack(
   const unaware = unawareOfReturn(views, bolt);
   if (unaware.length > 0) {
     const message = `No envoy was moved back, because the news that ${name} is back has yet to reach ${unaware.join(", ")}.`;
-    throw new Refused({ code: "ENVOYS_MISPLACED", message, next: `vigocli spanner bolt activate ${name}` });
+    throw new Refused({ code: "ENVOYS_MISPLACED", message, next: activateCommand(name) });
   }
   // The envoys of a bolt that is being drained are moving already, and those of a dead one fail over.
   const isNeeded = (part: Rebalance["bolts"][number]): boolean =>
@@ -155,8 +152,8 @@ function addReturn(group: Command, host: CliHost): void {
       would: `lift the fence of ${name}`,
       done:
         report.state === "active"
-          ? `Bolt ${name} takes envoys again. To move its envoys back, run vigocli spanner bolt activate ${name}`
-          : `The fence of ${name} is lifted, but its drain is not ended. To end it, run vigocli spanner bolt activate ${name}`,
+          ? `Bolt ${name} takes envoys again. To move its envoys back, run ${activateCommand(name)}`
+          : `The fence of ${name} is lifted, but its drain is not ended. To end it, run ${activateCommand(name)}`,
       facts: [
         ["bolt", `${name} (${shortId(bolt)})`],
         ["return", row ?? "-"],
@@ -181,7 +178,7 @@ function addCancel(group: Command, host: CliHost): void {
     showOutcome(session, {
       would: `stop the drain of ${name}, which then takes envoys again`,
       done: isMarkedIn(views, report.bolt, "fenced")
-        ? `The drain of ${name} is stopped, but it is still declared dead. To end that, run vigocli spanner bolt activate ${name}`
+        ? `The drain of ${name} is stopped, but it is still declared dead. To end that, run ${activateCommand(name)}`
         : `The drain of ${name} is stopped, and it takes envoys again.`,
       facts: drainHeading(report, name),
       json: { report },

@@ -5,7 +5,7 @@
  */
 import type { MovesJson } from "../../admin-api/verbs/placement.ts";
 import { refusalIn, type Answer, type Session } from "../session.ts";
-import { askWithRetries, awaitBriefly } from "../standby/pair-session.ts";
+import { awaitBriefly, askWithRetries } from "../brief-waits.ts";
 
 type Views = Answer<"views">["views"];
 export type OutMark = "fenced" | "draining";

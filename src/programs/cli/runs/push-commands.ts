@@ -22,7 +22,7 @@ import type { CliHost } from "../host.ts";
 import { refusalIn, type Answer, type Session } from "../session.ts";
 import { envoyNames, nameForOrder } from "../envoys/envoy-names.ts";
 import { notePaused } from "../pauses/pause-commands.ts";
-import { silentAdvice } from "../../../core/protocol/silent-advice.ts";
+import { silentAdvice } from "../../../core/protocol/bolt-advice.ts";
 
 export interface Outputs {
   readonly "envoys push": PushedJson;

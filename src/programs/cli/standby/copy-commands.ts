@@ -17,7 +17,7 @@ import { boltIn } from "../../../adapters/status/pair-text.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { askStatus } from "../members/status.ts";
 import { readingTimeoutMs } from "../server/database-commands.ts";
-import { pauseMs } from "./pair-session.ts";
+import { pauseMs } from "../brief-waits.ts";
 
 export interface Outputs {
   readonly "peer check": Pick<Answer<"peer-check">, "position" | "tables"> & { readonly isEqual: boolean };

@@ -32,12 +32,13 @@ import { addCopyCommands } from "./copy-commands.ts";
 import { addFailoverCommands } from "./failover-commands.ts";
 import type { CliHost } from "../host.ts";
 import { foundSpanner, type InitOptions } from "../members/member-commands.ts";
-import { askPair, awaitBriefly, inPairWords } from "./pair-session.ts";
+import { askPair, inPairWords } from "./pair-session.ts";
 import { badUsage, refusalIn, type Session } from "../session.ts";
 import { openSecretOutput } from "../access/secret-output.ts";
 import type { PairJson } from "../../../adapters/status/pair-json.ts";
 import { isAboutDisk } from "../../../adapters/checks/disk-checks.ts";
 import { waitingText } from "../../../adapters/wording/unserved-text.ts";
+import { awaitBriefly } from "../brief-waits.ts";
 
 export interface Outputs {
   readonly "peer status": PairJson & { readonly name: string; readonly problems: readonly Finding[] };

@@ -2,7 +2,7 @@
 import type { EnvoySource } from "../../../protocol/envoys.ts";
 import type { RunQuery } from "../../../protocol/runs.ts";
 import type { Refusal } from "../../../kernel/refusal.ts";
-import { silentAdvice } from "../../../protocol/silent-advice.ts";
+import { silentAdvice } from "../../../protocol/bolt-advice.ts";
 
 export const busy: Refusal = {
   code: "BUSY",

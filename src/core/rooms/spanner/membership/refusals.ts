@@ -8,6 +8,7 @@ import { errorOf } from "../../../kernel/errors/catalog.ts";
 import type { BoltId, RowId } from "../../../kernel/id.ts";
 import type { Refusal } from "../../../kernel/refusal.ts";
 import { wallText } from "../../../kernel/time.ts";
+import { activateCommand } from "../../../protocol/bolt-advice.ts";
 
 export const notInSpannerMode: Refusal = {
   code: "NOT_IN_SPANNER_MODE",
@@ -323,7 +324,7 @@ export function returnUnreachable(name: string): Refusal {
   return {
     code: "NO_ANSWER",
     message: `Server ${name} must confirm its own return, but it cannot be reached from here.`,
-    next: `start vigosrv on ${name}, or repair the link. Then run vigocli spanner bolt activate ${name}`,
+    next: `start vigosrv on ${name}, or repair the link. Then run ${activateCommand(name)}`,
     retryAfterS: 10,
   };
 }

@@ -6,10 +6,10 @@
  */
 import { entryKeyOf, entryOf, noAgents } from "../../../fleet-model/agent-table.ts";
 import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
-import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
+import type { EnvoyId } from "../../../kernel/id.ts";
 import { hasEphemeralForm } from "../../../pattern/ephemeral.ts";
 import type { ListedFleet } from "../../../protocol/machines.ts";
-import { strandedBy, type Remaining } from "../../fleet/known-bolts.ts";
+import { strandedBy, type Remaining, type Sighting } from "../../fleet/known-bolts.ts";
 import type { PolicyWorld } from "../../policy/world.ts";
 
 export interface Sightings {
@@ -17,12 +17,7 @@ export interface Sightings {
   lastHeardMs(envoy: EnvoyId): number;
 }
 
-interface Sighting {
-  readonly row: FleetRow;
-  /** The bolt that has the machine, or from which it is on its way. */
-  readonly bolt: BoltId;
-  readonly seenMs: number;
-}
+type SeenRow = Omit<Sighting, "generation"> & { readonly row: FleetRow };
 
 /** With a bolt that goes, only those that know it. */
 export function strandedMachines(
@@ -47,7 +42,7 @@ export function strandedMachines(
   return [...new Set(stranded.map(({ row }) => row.hostname))].filter((name) => !hasEphemeralForm(name)).sort();
 }
 
-function seenHere({ bolt, tree, agents }: ListedFleet, sightings: Sightings, among: "offline" | "all"): Sighting[] {
+function seenHere({ bolt, tree, agents }: ListedFleet, sightings: Sightings, among: "offline" | "all"): SeenRow[] {
   const rows = [...(tree?.rows() ?? [])].filter(({ reachability }) => among === "all" || reachability === "offline");
   // After a crash, either may be the later one.
   return rows.map((row) => {
@@ -56,7 +51,7 @@ function seenHere({ bolt, tree, agents }: ListedFleet, sightings: Sightings, amo
 }
 
 /** The table of another bolt has the last check-in only of agents that have stopped checking in. */
-function seenElsewhere({ bolt, tree, agents }: ListedFleet): Sighting[] {
+function seenElsewhere({ bolt, tree, agents }: ListedFleet): SeenRow[] {
   const silent = new Map(agents.byKey.filter(({ withinMs }) => withinMs === 0).map((one) => [one.key, one.seenMs]));
   if (silent.size === 0) return [];
   return [...(tree?.rows() ?? [])].flatMap((row) => {

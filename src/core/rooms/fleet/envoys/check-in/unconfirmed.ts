@@ -232,7 +232,7 @@ export function replyAdmitted({ type, call }: OperatorCaller, refusal: Refusal |
 export function whyNoneAdmitted(replies: readonly MemberReply[], world: World): Refusal | null {
   if (replies.some(({ reply }) => reply?.type === "accepted")) return null;
   const [refusal] = replies.flatMap(({ reply }) => (reply?.type === "refused" ? [reply.refusal] : []));
-  return refusal ?? refusals.boltUnavailable(missingBolts(replies, "accepted", world).join(", "));
+  return refusal ?? refusals.boltUnavailable(...missingBolts(replies, "accepted", world));
 }
 
 function nobodyWaits(text: string): Refusal {

@@ -10,7 +10,7 @@
 import { required } from "../../../../kernel/assert.ts";
 import type { EnvoyId } from "../../../../kernel/id.ts";
 import type { World } from "../../../context.ts";
-import { takesMachines } from "../../../who-counts.ts";
+import { activeMembers } from "../../../who-counts.ts";
 import { strandedBy } from "../../known-bolts.ts";
 import type { FleetWorld } from "../../world.ts";
 import type { EnvoysRoom } from "../state.ts";
@@ -41,8 +41,7 @@ export function underwayIn(move: "drain" | "rebalance", room: EnvoysRoom, world:
 /** Returns the test whether an offline machine needs nothing more of this bolt. */
 function independence({ handed, absent, ephemeral }: EnvoysRoom, world: World): (envoy: EnvoyId) => boolean {
   const self = required(world.self, "a bolt that has handed machines over has no key");
-  const staying = world.roster.view().members.flatMap(({ id }) => (id !== self && takesMachines(id, world) ? id : []));
-  const isStranded = strandedBy({ staying: new Set(staying), going: self }, world);
+  const isStranded = strandedBy({ staying: activeMembers(world, self), going: self }, world);
   return (envoy) => {
     if (handed.unlisted.has(envoy)) return false;
     if (ephemeral.machines.has(envoy)) return true;

@@ -1,7 +1,7 @@
 /** The short waits of commands. */
 import { expect, test } from "vitest";
 import type { Session } from "../../../../src/programs/cli/session.ts";
-import { awaitBriefly, triesMax } from "../../../../src/programs/cli/standby/pair-session.ts";
+import { awaitBriefly, triesMax } from "../../../../src/programs/cli/brief-waits.ts";
 
 test.each([
   [0, triesMax],
