@@ -129,7 +129,9 @@ function askFor(run: ScenarioRun, ownId: string | undefined): Ask {
     if (stepId !== undefined) stepRequestsOf(run).push(sent);
     run.ask(server, request, (answer) => {
       const word = answer.type === "envoys" && !answer.complete ? "partial" : codeOf(answer);
-      const isUnconfirmed = unconfirmedBy(answer).length > 0 || (answer.type === "pushed" && answer.missing.length > 0);
+      const hasRival = answer.type === "published" && answer.rivals !== undefined;
+      const isUnconfirmed =
+        unconfirmedBy(answer).length > 0 || hasRival || (answer.type === "pushed" && answer.missing.length > 0);
       const unconfirmedRow = isUnconfirmed && "row" in answer && typeof answer.row === "string" ? answer.row : null;
       sent.answer = { word, atUs: loop.nowUs, unconfirmedRow };
       run.recordAnswer(id, word, isUnconfirmed);

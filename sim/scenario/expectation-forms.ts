@@ -65,7 +65,9 @@ export const stateForms = [
     confirmed: z
       .boolean()
       .optional()
-      .describe("False: other bolts have not confirmed the order, so vigocli exits with 3."),
+      .describe(
+        "False: other bolts have not confirmed the order, or its version has a rival, so vigocli exits with 3.",
+      ),
   }),
   z.strictObject({
     token: name("An invite."),

@@ -26,6 +26,7 @@ import { hasSteps, isOwnTakeBack, peersOf, runUs, serverOf, signedPauseUs, spare
 import { mayRefuse } from "./signatures.ts";
 import { described, type Publications } from "./publications.ts";
 import { lineUpTo, withdrawnIn } from "./withdrawals-twin.ts";
+import { keepsRival } from "./rivals.ts";
 
 /** The audit compares the content of so many machines, drawn evenly from the whole fleet. */
 const auditedMax = 200;
@@ -299,6 +300,7 @@ export class Applied implements Judge {
     const accepts =
       !mayRefuse(authorsOf(this.#scene.world), envoy, content) && !isOwnTakeBack(envoy, machine.fingerprint);
     if (!this.#scene.judges("P3 a machine accepts its version", accepts)) return;
+    if (keepsRival(envoy, server, this.#publications)) return;
     const whyLacking = (resource: Resource): LimitationId | undefined => {
       if (this.#ahead.mayKeep(envoy, server, audit)) return "machine-ahead";
       if ("source" in resource && resource.source && this.#isLost(resource.source.digest, server, audit))

@@ -19,11 +19,13 @@ import { Pushes } from "./pushes.ts";
 import { Signatures } from "./signatures.ts";
 import { Transfers } from "./transfers.ts";
 import { KeptVersions } from "./kept-versions.ts";
+import { Rivals } from "./rivals.ts";
 
 export function policyJudges(scene: Scene, publications: Publications): Judge[] {
   const ahead = new Ahead(scene, publications);
   const kinds = [
     LastWord,
+    Rivals,
     Applied,
     Pushes,
     Interruptions,

@@ -37,6 +37,8 @@ export interface Publication {
   readonly follows: ReadonlySet<Publication>;
   /** The bolts that its bolt showed as fenced when it was ordered. */
   readonly fenced: readonly string[];
+  /** Whether its bolt warned of machines that were ahead. */
+  readonly wasWarned: boolean;
   /** Its number is above the first of these, and at most the second. */
   readonly numbers: readonly [above: number, most: number];
 }
@@ -74,10 +76,11 @@ export class Publications implements Judge {
     const follows = new Set([...own.flatMap(withPast), ...this.#surelyBehind(status?.policy ?? null)]);
     const fenced = status?.bolts.flatMap(({ id, marks }) => (marks.includes("fenced") ? id : [])) ?? [];
     const isSigned = "sent" in request && request.sent !== undefined;
+    const wasWarned = status?.ahead !== undefined;
     const highest = Math.max(status?.ahead?.version ?? 0, ...this.#numbered.keys());
     const unanswered = this.all.filter(({ answer }) => answer === null).length;
     const numbers = [status?.policy?.version ?? 0, highest + unanswered + 1] as const;
-    this.all.push({ sent, tree, answer: null, isSigned, genesis: to.genesis(), follows, fenced, numbers });
+    this.all.push({ sent, tree, answer: null, isSigned, genesis: to.genesis(), follows, fenced, wasWarned, numbers });
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
@@ -179,7 +182,7 @@ export class Publications implements Judge {
 
   /**
    * What machines may have in the end while a bolt shows a rollout: its base, then the candidate, and the candidates
-   * and lost versions before it that the base has not replaced. Null where the bolt shows none.
+   * lost versions and rivals that the base has not replaced. Null where the bolt shows none.
    */
   keptAt(server: SimProcess): (Policy | null)[] | null {
     const { policy: served, rollout } = server.status() ?? {};
@@ -189,8 +192,9 @@ export class Publications implements Judge {
     const isLost = ({ sent }: Publication): boolean =>
       this.#scene.history.hasForgotten(sent.to, sent.answeredUs ?? sent.sentUs);
     const isOpen = (one: Publication): boolean =>
-      (one.answer === null || one.answer.rollout !== undefined || isLost(one)) &&
-      (bases.length === 0 || bases.some((base) => !this.replace(this.behind(base), [one])));
+      bases.length === 0
+        ? one.answer === null || one.answer.rollout !== undefined || isLost(one)
+        : bases.some((base) => !this.replace(this.behind(base), [one]));
     const listOf = (one: Policy | null): string => String(one?.signing?.lists.at(-1)?.bytes);
     // Machines that have seen the candidate's list of authors would refuse a base under another, so none gets that.
     const given = this.basesAt(server)?.map((one) =>

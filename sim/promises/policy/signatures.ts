@@ -22,6 +22,7 @@ import type { Ahead } from "./ahead.ts";
 import { isCatalogOf, isMatch, resourcesFor } from "./catalog-twin.ts";
 import { serverOf, signedPauseUs, spareUs, watchedMax, peersOf } from "./timeouts.ts";
 import type { Publications } from "./publications.ts";
+import { keepsRival } from "./rivals.ts";
 
 interface Watched {
   trust: Trust | null;
@@ -144,6 +145,7 @@ export class Signatures implements Judge {
           : trust === null || !this.#isOn(trust);
       const kept = this.#publications.keptAt(server) ?? [content];
       if (kept.some((one) => one === null || isHeld(this.#authors.stateOf(one.signing)))) continue;
+      if (keepsRival(envoy, server, this.#publications)) continue;
       // A bolt with `policy.accept` may have an older base than the bolt that the machine came from.
       const bases = server.config.policyAccept === null ? null : this.#publications.basesAt(server);
       const accepts = !bases?.some((base) => mayRefuse(this.#authors, envoy, base));

@@ -44,6 +44,7 @@ export function giveOrder(
     const code = jsonIn<{ error: { code: string } }>(err)?.error.code ?? `vigocli ended with ${status}`;
     const unconfirmed = jsonIn<UnconfirmedField>(out)?.unconfirmed?.map(({ name }) => name);
     if (status === exitCodes.partial && unconfirmed !== undefined) return { word: order.success, out, unconfirmed };
+    if (code === "VERSION_HAS_RIVAL") return { word: order.success, out, unconfirmed: ["the bolt of its rival"] };
     if (code !== partial) return { word: code, out: null };
     return { word: order.name === "envoys" ? "partial" : order.success, out };
   });

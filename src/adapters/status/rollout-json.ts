@@ -105,6 +105,7 @@ const brief = {
   frozenOn: strings
     .exactOptional()
     .describe("Up to ten other bolts on which a freeze holds the rollout. That freeze need not be in frozenBy."),
+  disputedOn: strings.exactOptional().describe("Up to ten bolts whose machines hold it by keeping a rival version."),
   ignoredOn: strings
     .exactOptional()
     .describe(

@@ -129,6 +129,11 @@ interface Hold {
 /** What can hold a rollout, in the order in which an operator should see to it. */
 const holdKinds: readonly Hold[] = [
   {
+    of: ({ disputedOn }) => disputedOn,
+    says: (bolts) => `machines on ${bolts.join(", ")} keep a version that was published beside this one`,
+    next: () => "merge the two, as vigocli config status describes",
+  },
+  {
     of: ({ frozenBy }) => frozenBy,
     says: (freezes) => `it waits for the end of the freeze ${freezes.join(", ")}`,
     next: (freeze) => `run vigocli config unfreeze ${freeze}`,

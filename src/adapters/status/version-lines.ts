@@ -1,8 +1,9 @@
 /** The state of each version of the policy, and what is wrong with them, in the words of the terminal and the pages. */
-import { aheadAdvice, aheadText, rivalsAdvice, rivalsText, type NamedVersion } from "../wording/version-text.ts";
+import { aheadAdvice, aheadText } from "../wording/version-text.ts";
 import type { FilesProgress } from "../../core/protocol/status.ts";
 import { progressText } from "../wording/amount-text.ts";
 import { baseLackText, lackText, missingAdvice, missingText, refusedAbove, type VersionState } from "./trouble-text.ts";
+import { rivalsAdvice, rivalsText, type RivalsReport } from "../../core/protocol/rivals.ts";
 
 interface Listed extends VersionState {
   readonly row: string | null;
@@ -54,14 +55,14 @@ export function versionWord(version: Listed): string {
 
 /** Lines of a label and a text; none if all is well. `served` is the number of the version that this bolt serves. */
 export function versionTroubleLines(
-  versions: readonly Listed[],
+  { versions, rivals }: { readonly versions: readonly Listed[]; readonly rivals?: RivalsReport<string> },
   ahead: Parameters<typeof aheadText>[0] | undefined,
   served: number | null,
 ): readonly Line[] {
   const live = versions.findLast(({ isLive }) => isLive);
   return [
     ...(live === undefined ? [] : lackLines(live)),
-    ...rivalLines(versions),
+    ...rivalLines(rivals),
     ...(ahead === undefined ? [] : advised("machines", aheadText(ahead, served), aheadAdvice)),
     ...refusedAbove(versions, served ?? 0).map(({ version, authorName, refusedFor }): Line => [
       "refused",
@@ -82,17 +83,9 @@ function lackLines(live: Listed): readonly Line[] {
   ];
 }
 
-/** What the check `policy conflict` says, from the history. */
-export function rivalLines(versions: readonly Listed[]): readonly Line[] {
-  const named = ({ version, row, authorName }: Listed): NamedVersion => {
-    return { version, row, bolt: authorName ?? "this server" };
-  };
-  const all = versions.filter(({ isRival }) => isRival === true).map(named);
-  const live = versions.findLast(({ isLive }) => isLive);
-  const newest = all.at(-1);
-  if (live === undefined || newest === undefined) return [];
-  const rivals = { live: named(live), newest, count: all.length };
-  return advised("conflict", rivalsText(rivals), rivalsAdvice(rivals));
+/** What the check `policy conflict` says. */
+export function rivalLines(rivals: RivalsReport<string> | undefined): readonly Line[] {
+  return rivals === undefined ? [] : advised("conflict", rivalsText(rivals), rivalsAdvice(rivals));
 }
 
 function advised(label: string, text: string, advice: string): readonly Line[] {

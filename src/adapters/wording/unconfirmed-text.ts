@@ -1,6 +1,7 @@
 /** What it means that other bolts have not confirmed an order, in the words of vigocli and the pages. */
 import type { Unheard } from "../../core/protocol/confirmation.ts";
 import { declareDeadCommand } from "../../core/protocol/bolt-advice.ts";
+import { countText } from "./amount-text.ts";
 
 export type NamedBolt = Omit<Unheard, "bolt">;
 
@@ -11,11 +12,13 @@ const reasons: Readonly<Record<Unheard["why"], string>> = {
 };
 
 /** `west-1 cannot be reached` */
-export function unheardText({ name, why, detail }: NamedBolt): string {
-  return `${name} ${reasons[why]}${detail === undefined ? "" : ` (${detail})`}`;
+export function unheardText({ name, why, detail, machines }: NamedBolt): string {
+  const who = machines === undefined ? name : `${name}, with ${countText(machines, "machine")},`;
+  return `${who} ${reasons[why]}${detail === undefined ? "" : ` (${detail})`}`;
 }
 
 const served = "Such a bolt may go on serving the machine.";
+const withdrawn = "Machines served there keep the withdrawn version, or may still get it.";
 const trusted = "Such a bolt may go on trusting the removed bolt.";
 
 /** The verbs whose orders have to reach every member, each with what may happen at one that lacks the order. */
@@ -45,7 +48,8 @@ export function unconfirmedText(verb: string, bolts: readonly NamedBolt[]): { me
   const gone = (bolts.length === 1 ? bolts[0]?.name : undefined) ?? "NAME";
   // A bolt that has left can declare nobody dead.
   const ifGone = verb === "leave" ? "" : `. If a bolt is gone for good, run ${declareDeadCommand(gone)}`;
-  const risk = risks[verb];
+  // A signed rollback has the verb of any release.
+  const risk = bolts.some(({ machines }) => machines !== undefined) ? withdrawn : risks[verb];
   // Only the bolt that made an invite can revoke it.
   const meanwhile =
     verb === "invite-revoke" ? "such a bolt" : "if such a bolt is running, give the order there too. Otherwise it";

@@ -61,7 +61,7 @@ interface Side {
 /** Machines, and the policy that they have; null before the first. During a rollout there are two of these. */
 export interface Holding {
   readonly policy: Policy | null;
-  /** They have a later version than the live one, whose content is not known. */
+  /** They keep a later version than the live one, or a rival of it, whose content is not compared. */
   readonly isAhead?: boolean;
   readonly hostnames: readonly Hostname[];
 }
@@ -119,7 +119,7 @@ export function* changingMachinesInSlices(
   }
   for (const { isAhead, hostnames } of holdings) {
     if (isAhead !== true || hostnames.length === 0) continue;
-    const changes = ["replaced a later version that this server lacks"];
+    const changes = ["replaced the other version that they keep"];
     all.push({ changes, machines: hostnames.length, names: firstTexts(hostnames, groupLimits.hostnames) });
   }
   all.sort((a, b) => b.machines - a.machines || compareText(a.names[0] ?? "", b.names[0] ?? ""));

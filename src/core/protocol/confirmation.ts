@@ -13,6 +13,8 @@ export interface Unheard {
   readonly why: (typeof unheardReasons)[number];
   /** What that bolt has said, or the file that it lacks. */
   readonly detail?: string;
+  /** For a rollback: how many machines it has. */
+  readonly machines?: number;
 }
 
 /** The members that were waited for in vain. An answer leaves the field out if the order is confirmed, or a dry run. */

@@ -25,6 +25,7 @@ import type { ChangedText } from "../policy/changed-texts.ts";
 import type { Overriding } from "./overrides.ts";
 import type { PausesBrief } from "./pauses.ts";
 import type { Unconfirmed } from "./confirmation.ts";
+import type { RivalsReport } from "./rivals.ts";
 
 /** What speaks against a version: a halt of its rollout stands, or an abort or a rollback has withdrawn it. */
 export type Setback = "halted" | "withdrawn";
@@ -54,6 +55,8 @@ export interface VersionReport extends ListedVersion {
   readonly isLive: boolean;
   /** Set if it and the live version were published without knowledge of each other. */
   readonly isRival?: boolean;
+  /** Set for a rival against which nobody has decided. */
+  readonly isUndecided?: true;
   /** Whether its bytes and files are stored here, so that a rollback to it is possible. */
   readonly isHeld: boolean;
   /** The reason why no bolt may serve it; null for a valid one, or when its bytes were not read here. */
@@ -311,6 +314,8 @@ export type PolicyAnswer =
       readonly unconfirmed?: Unconfirmed;
       /** Set while only this disk has the version, because all other bolts are vacant: their names. */
       readonly notAt?: readonly string[];
+      /** Set if another version was published beside this one. */
+      readonly rivals?: RivalsReport;
       readonly version: number;
       readonly row: RowId | null;
       readonly tree: string;
@@ -363,6 +368,7 @@ export type PolicyAnswer =
       readonly next?: string;
       /** Publishing the live policy again would make a new version. */
       readonly isDisputed?: true;
+      readonly rivals?: RivalsReport;
     }
   /** `before`: the number of the version that it was compared with; null for the first one. */
   | ({

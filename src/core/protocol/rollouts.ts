@@ -143,6 +143,8 @@ export interface RolloutBrief {
   readonly frozenBy?: readonly string[];
   /** The names of the first other bolts that wait for a freeze, which need not be one of those; else left out. */
   readonly frozenOn?: readonly string[];
+  /** The names of the first bolts that it waits for, and whose machines keep a rival of the candidate. */
+  readonly disputedOn?: readonly string[];
   /** The names of the first other bolts that hold it since they do not accept a skip or the end of a halt. */
   readonly ignoredOn?: readonly string[];
   /** The names of the first bolts that hold it since they cannot write, or lack a file; else left out. */

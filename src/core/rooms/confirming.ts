@@ -12,8 +12,8 @@ export type ConfirmableAnswer = WithField<AdminAnswer>;
 export interface CarriedOut {
   readonly call: number;
   readonly answer: ConfirmableAnswer;
-  /** `all` is for orders that stop harm, which goes on at any member that lacks them. */
-  readonly needs: "one" | "all";
+  /** `all` is for orders that stop harm, which goes on at any member that lacks them. `rows` is a version's second wait. */
+  readonly needs: "one" | "all" | "rows";
   /** A member has the order once it has granted each of these. Null if this bolt cannot pass the order on. */
   readonly requests: readonly PeerRequest[] | null;
   /** For a publish: the files that the member must have too. */

@@ -82,7 +82,7 @@ export function Policy(): JSX.Element {
           </>
         }
       />
-      {current !== null && versions !== null && <Troubles serving={current} versions={versions} />}
+      {current !== null && known !== null && <Troubles serving={current} history={known} />}
       <AllPauses />
       <Rollout answer={staged} live={newest} />
       {versions?.length === 0 ? (
@@ -108,8 +108,8 @@ export function Policy(): JSX.Element {
 }
 
 /** What `vigocli config status` finds wrong with the versions. */
-function Troubles({ serving, versions }: { serving: Serving; versions: readonly Version[] }): JSX.Element | null {
-  const lines = versionTroubleLines(versions, serving.ahead, serving.live?.version ?? null);
+function Troubles({ serving, history }: { serving: Serving; history: Versions }): JSX.Element | null {
+  const lines = versionTroubleLines(history, serving.ahead, serving.live?.version ?? null);
   if (lines.length === 0) return null;
   return (
     <Part title="Needs attention">

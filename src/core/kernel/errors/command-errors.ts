@@ -252,6 +252,11 @@ export const policyErrors = {
   ],
   VERSION_AMBIGUOUS: ["misused", "Several policies have this version number.", "vigocli config history"],
   VERSION_GONE: ["failed", "The bolt does not keep that version, or lacks a file of it.", "try another bolt"],
+  VERSION_HAS_RIVAL: [
+    "partial",
+    "The version is published, but another one was published beside it, so it may not reach all machines.",
+    "merge the two, and publish with --despite POLICY_CONFLICT",
+  ],
   VERSION_IS_LIVE: ["conflict", "The content of that version is live already.", "vigocli config status"],
   VERSION_UNKNOWN: ["notFound", "No such version of the policy was published.", "vigocli config history"],
 } as const;

@@ -6,21 +6,24 @@
  *                                                        --none is left to ask--> answered, with `unconfirmed`
  *
  * A member is given up when its link is down, it refuses for good, or the time is up.
+ *
+ * A new version then waits a second time, until the linked members have the same rows as this bolt. A version that one of
+ * them has published meanwhile is here by then, and the answer tells of it (BO-105).
  */
 import { clonePlain } from "../../kernel/collections.ts";
 import { cover } from "../../kernel/coverage.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import { after, earliest, toMs, type Deadline, type Micros } from "../../kernel/time.ts";
+import { after, earliest, ofMs, toMs, type Deadline, type Micros } from "../../kernel/time.ts";
 import { transferLimits } from "../../kernel/transfer.ts";
 import { nameOf } from "../../roster/names.ts";
 import { successorOf } from "../../roster/routing.ts";
-import type { CarriedOut } from "../confirming.ts";
+import type { CarriedOut, ConfirmableAnswer } from "../confirming.ts";
 import type { CallOutcome, World } from "../context.ts";
 import { isMemberKey, keepersOf } from "../spanner/keepers.ts";
 import type { Handlers, Room } from "../room.ts";
 import type { PolicyEvent } from "../policy/events.ts";
 import type { PolicyWorld } from "../policy/world.ts";
-import { isInService, livingPeers } from "../who-counts.ts";
+import { isInService, livingPeers, peersInService } from "../who-counts.ts";
 import { answerWith, notAtStandby } from "./answers.ts";
 import { callTimeout, nextRound, pauseAfter, takePartAsked, takeReply } from "./rounds.ts";
 import { askForRows, awaitsOpinion, onOpinions, type OpinionSources } from "./second-opinion.ts";
@@ -37,7 +40,7 @@ import type {
 import type { AwaitedBy, SelfCheck } from "../self-check.ts";
 
 /** How long members are asked again. An operator who stops harm has to learn soon where it goes on. */
-const patienceMs = { all: toMs(callTimeout), one: 10_000 } as const;
+const patienceMs = { all: toMs(callTimeout), one: 10_000, rows: toMs(callTimeout) } as const;
 /** The time that a link needs to open. A script gives its next order sooner than that after a join or a restart. */
 const dialingMs = 2_000;
 /** For an order that needs one member, so many are asked at once. Each of them reads all files of a publish. */
@@ -60,12 +63,15 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
     return {
       start: awaitLinks,
       due: () => {
-        for (const wait of waits.values())
-          for (const [bolt, asked] of wait.asked)
-            if (asked.retryAt !== null && asked.retryAt <= ctx.world.now) this.#retry(wait, bolt, asked, ctx);
+        for (const wait of waits.values()) {
+          if ((endOf(wait) ?? Infinity) <= ctx.world.now) this.#end(wait, ctx);
+          else
+            for (const [bolt, asked] of wait.asked)
+              if (asked.retryAt !== null && asked.retryAt <= ctx.world.now) this.#retry(wait, bolt, asked, ctx);
+        }
       },
       stop: () => {
-        for (const wait of waits.values()) this.#end(wait, ctx);
+        for (const wait of waits.values()) this.#end(wait, ctx, true);
       },
       replied: { asked: (question, outcome) => this.#onReply(question, outcome, ctx) },
       followUp: { "second-opinion": (_, call, reply, round) => askForRows(call, reply, round, ctx) },
@@ -96,8 +102,10 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
   deadline(): Deadline | undefined {
     if (this.#state.waits.size === 0) return undefined;
     let at: Micros | undefined;
-    for (const { asked } of this.#state.waits.values())
-      for (const { retryAt } of asked.values()) at = earliest(at, retryAt ?? undefined);
+    for (const wait of this.#state.waits.values()) {
+      at = earliest(at, endOf(wait));
+      for (const { retryAt } of wait.asked.values()) at = earliest(at, retryAt ?? undefined);
+    }
     return at === undefined ? undefined : { at, why: "ask again whether an order is stored" };
   }
 
@@ -115,7 +123,7 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
     const { call, needs, requests, files } = order;
     // With `sync: one` the commit has waited for the standby's copy, which has all but the files (SB-6).
     const isForStandby = needs === "one" && isSynchronous(world);
-    if (isForStandby ? (files ?? []).length === 0 : requests?.length === 0) return respond(order, new Map(), ctx);
+    if (isForStandby ? (files ?? []).length === 0 : requests?.length === 0) return this.#answer(order, new Map(), ctx);
     const standby = world.copy?.sending?.standby ?? null;
     const members = isForStandby ? (standby === null ? [] : [standby]) : membersFor(order, world);
     const isLinked = (bolt: BoltId): boolean => isForStandby || this.#mayAnswer(bolt, world);
@@ -135,7 +143,7 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
   /** Asks further members as far as there is room, and ends the wait once nobody is being asked. */
   #goOn(wait: Wait, ctx: ConfirmationContext): void {
     const { needs, requests, files = [] } = wait.order;
-    const room = toMs(ctx.world.now) >= wait.untilMs ? 0 : needs === "all" ? Infinity : askedMax - wait.asked.size;
+    const room = toMs(ctx.world.now) >= wait.untilMs ? 0 : needs === "one" ? askedMax - wait.asked.size : Infinity;
     for (const bolt of wait.spare.splice(0, room)) {
       const asked: Asked = {
         requests: new Map(wait.isForStandby ? [] : requests?.entries()),
@@ -152,14 +160,15 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
   }
 
   #ask(wait: Wait, bolt: BoltId, asked: Asked, ctx: ConfirmationContext): void {
-    const { call, files } = wait.order;
+    const { call, files, needs } = wait.order;
     asked.retryAt = this.#state.calls < confirmationCallsMax ? null : after(ctx.world.now, pauseAfter(asked));
     if (asked.retryAt !== null) return;
     for (const [about, request] of nextRound(wait, asked)) {
       asked.calls++;
       this.#state.calls++;
-      if (files === undefined) ctx.call({ bolt }, request, callTimeout, { type: "asked", call, bolt, about });
-      else ctx.transfer(bolt, request, { type: "asked", call, bolt, about });
+      const question = { type: "asked", call, bolt, about, isForRows: needs === "rows" } as const;
+      if (files === undefined) ctx.call({ bolt }, request, callTimeout, question);
+      else ctx.transfer(bolt, request, question);
     }
   }
 
@@ -168,7 +177,7 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
     this.#state.calls--;
     const wait = this.#state.waits.get(call);
     const asked = wait?.asked.get(bolt);
-    if (wait === undefined || asked === undefined) return;
+    if (wait === undefined || asked === undefined || question.isForRows !== (wait.order.needs === "rows")) return;
     if (outcome.ok && outcome.reply.type === "rollout-reports" && !outcome.reply.acceptsCaller) {
       cover("an order did not wait for a member that would not accept it");
       return this.#drop(wait, bolt, null, ctx);
@@ -216,32 +225,50 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
 
   #confirm({ order }: Wait, ctx: ConfirmationContext): void {
     this.#state.waits.delete(order.call);
-    respond(order, new Map(), ctx);
+    this.#answer(order, new Map(), ctx);
   }
 
-  #end({ order, isForStandby, lacking }: Wait, ctx: ConfirmationContext): void {
+  #end({ order, isForStandby, lacking }: Wait, ctx: ConfirmationContext, isStopping = false): void {
     const { call, answer } = order;
     this.#state.waits.delete(call);
+    if (order.needs === "rows") return ctx.respond(call, withRivals(answer, ctx.world));
     if (lacking.size > 0) cover("a member did not confirm an order");
     if (isForStandby && answer.type === "published")
       ctx.refuse(call, notAtStandby(answer.version, [...lacking.values()][0]));
-    else respond(order, lacking, ctx);
+    else this.#answer(order, lacking, ctx, isStopping);
+  }
+
+  #answer(order: CarriedOut, lacking: Wait["lacking"], ctx: ConfirmationContext, isStopping = false): void {
+    for (const { call, answer: given } of [order, ...(order.others ?? [])]) {
+      const answer = answerWith(given, lacking, ctx.world);
+      if (isStopping || answer.type !== "published" || !answer.isNew) ctx.respond(call, answer);
+      else this.#begin({ call, answer, needs: "rows", requests: [{ type: "peer-view" }] }, ctx);
+    }
   }
 }
 
-function respond(order: CarriedOut, lacking: Wait["lacking"], ctx: ConfirmationContext): void {
-  for (const { call, answer } of [order, ...(order.others ?? [])])
-    ctx.respond(call, answerWith(answer, lacking, ctx.world));
+/** The wait for rows does not outlast its time for a call that is under way, since no member has to answer it. */
+function endOf({ order, untilMs }: Wait): Micros | undefined {
+  return order.needs === "rows" ? ofMs(Math.ceil(untilMs)) : undefined;
+}
+
+function withRivals(answer: ConfirmableAnswer, world: PolicyWorld): ConfirmableAnswer {
+  const rivals = world.conflict();
+  return rivals !== null && answer.type === "published" ? { ...answer, rivals } : answer;
 }
 
 /**
  * The other members that can take an order. The standby and the other keepers come first, because they are asked for
  * what this bolt had once it is gone.
  */
-function membersFor({ answer, needs }: CarriedOut, world: World): readonly BoltId[] {
-  const { self, roster } = world;
+function membersFor({ answer, needs }: CarriedOut, world: PolicyWorld): readonly BoltId[] {
+  const { self, roster, links } = world;
   const { members, standbys, byId } = roster.view();
   if (self === null || members.length === 0) return [];
+  if (needs === "rows") {
+    const silent = "unconfirmed" in answer ? answer.unconfirmed : [];
+    return peersInService(world).filter((bolt) => links.has(bolt) && !silent.some((one) => one.bolt === bolt));
+  }
   const tooOld = answer.type === "published" ? (answer.behind?.bolts ?? []) : [];
   const all = new Set([standbys.get(self) ?? self, ...keepersOf(self, world), ...members.map(({ id }) => id)]);
   const able = needs === "one" ? new Set(livingPeers(world)) : all;

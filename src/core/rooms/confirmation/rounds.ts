@@ -11,7 +11,7 @@ import type { Refusal } from "../../kernel/refusal.ts";
 import { ofMs, toMs, type Micros } from "../../kernel/time.ts";
 import { prolonged } from "../../kernel/transfer.ts";
 import { fileLimits } from "../../policy/file-source.ts";
-import { checkedFilesMax, type CheckedFiles, type PeerRequest } from "../../protocol/peer.ts";
+import { checkedFilesMax, type CheckedFiles, type PeerReply, type PeerRequest } from "../../protocol/peer.ts";
 import type { CallOutcome, World } from "../context.ts";
 import type { Asked, Question, Setback, Wait } from "./state.ts";
 
@@ -51,11 +51,20 @@ export function takeReply(wait: Wait, asked: Asked, question: Question, outcome:
   const reply = outcome.ok ? outcome.reply : null;
   if (typeof about !== "number") {
     if (reply?.type === "checked-files") return takeFiles(wait, asked, bolt, about, reply, world);
-  } else if (reply?.type === "accepted" || (reply?.type === "policy-page" && reply.bytes !== null))
-    return void asked.requests.delete(about);
+  } else if (grants(reply, world)) return void asked.requests.delete(about);
   const setback: Setback =
     reply?.type === "refused" ? setbackOf(reply.refusal) : { why: reply === null ? "unreachable" : "behind" };
   if (asked.setback === null || setback.isFinal === true) asked.setback = setback;
+}
+
+function grants(reply: PeerReply | null, world: World): boolean {
+  return (
+    reply?.type === "accepted" || (reply?.type === "policy-page" && reply.bytes !== null) || hasSameRows(reply, world)
+  );
+}
+
+export function hasSameRows(reply: PeerReply | null, { roster }: World): boolean {
+  return reply?.type === "peer-view" && reply.view.digest === roster.digest().slice(0, 32);
 }
 
 function setbackOf({ code }: Refusal): Setback {

@@ -17,6 +17,7 @@ import type { MemberReply } from "../gather.ts";
 import { mayBeForgotten, peersInService } from "../who-counts.ts";
 import type { ConfirmationContext, Held, SecondOpinion } from "./state.ts";
 import { declareDeadCommand } from "../../protocol/bolt-advice.ts";
+import { hasSameRows } from "./rounds.ts";
 
 /** What this file needs of the other rooms. */
 export interface OpinionSources {
@@ -78,9 +79,7 @@ export function onOpinions(
   ctx: ConfirmationContext,
 ): void {
   const { world } = ctx;
-  const digest = world.roster.digest().slice(0, 32);
-  if (replies.some(({ reply }) => reply?.type === "peer-view" && reply.view.digest === digest))
-    return sources.carryOut(about);
+  if (replies.some(({ reply }) => hasSameRows(reply, world))) return sources.carryOut(about);
   cover("a bolt out of service got no second opinion");
   const refusal = outOfDate(peersInService(world), world);
   if ("checkIn" in about) ctx.respond(about.call, { type: "wait", retryMs: 5_000, refusal });

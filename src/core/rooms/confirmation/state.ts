@@ -62,6 +62,8 @@ export interface Question {
   readonly call: CallId;
   readonly bolt: BoltId;
   readonly about: number | readonly string[] | "accepts";
+  /** Tells the two waits of a version apart. */
+  readonly isForRows: boolean;
 }
 
 /** An order, or the check-in of an agent that asks to be adopted. */

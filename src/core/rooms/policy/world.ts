@@ -11,13 +11,16 @@ import type { HeldVersion } from "../../protocol/policy.ts";
 import type { Continuations, RoomContext } from "../context.ts";
 import type { FleetWorld } from "../fleet/world.ts";
 import type { PolicyEvent } from "./events.ts";
+import type { BoltId, EnvoyId } from "../../kernel/id.ts";
+import type { RivalsReport } from "../../protocol/rivals.ts";
 
-/** What is ahead of the version that a bolt serves. */
-export interface Ahead {
-  /** Its own machines that hold a later one, with the fingerprints of their catalogs. */
+/** The versions that machines keep in place of the one that a bolt serves. */
+export interface Kept {
+  /** Its own such machines, with the fingerprints of their catalogs. */
   readonly machines: readonly { readonly hostname: Hostname; readonly version: number; readonly fingerprint: string }[];
-  /** The later versions that machines of any bolt have shown. */
+  /** The versions that machines of any bolt have shown, and those bolts. */
   readonly versions: readonly HeldVersion[];
+  readonly bolts: readonly BoltId[];
 }
 
 export interface PolicyViews {
@@ -45,7 +48,12 @@ export interface PolicyViews {
   unfitCanaries(): readonly Hostname[];
   /** The acts about versions that this server has published without rows. */
   standaloneActs(): readonly RecordedAct[];
-  ahead(): Ahead;
+  /** Versions that are later than the served one, and its undecided rivals. */
+  ahead(): Kept;
+  keptRivals(): Kept;
+  keepsRival(envoy: EnvoyId): boolean;
+  /** Null unless the live version has an undecided rival. */
+  conflict(): RivalsReport | null;
   /** The number of the first version that this process has published as a standalone server. */
   firstPublishedAlone(): number | null;
   /** Whether this bolt holds the policy with this digest, and its authors keep it from being served. */

@@ -50,6 +50,7 @@ export const unheardBolts = z.array(
       name: z.string(),
       why: z.enum(unheardReasons).describe("`clock`: it has the freeze or hold, which by its clock is over."),
       detail: z.string().exactOptional().describe("What it has said, or the file that it lacks."),
+      machines: z.number().exactOptional().describe("For a rollback or an abort: how many machines it has."),
     })
     .meta({ id: "UnheardBolt", description: "A member that has not confirmed an order." }),
 );

@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { z } from "zod";
 import { refusalSchema, strings, type Json } from "../../../adapters/status/json.ts";
 import { commitSchema, rolloutPreviewSchema } from "../../../adapters/status/rollout-json.ts";
-import { aheadSchema, fetchingSchema, policySchema } from "../../../adapters/status/status-json.ts";
+import { aheadSchema, fetchingSchema, policySchema, rivalsSchema } from "../../../adapters/status/status-json.ts";
 import { Bug } from "../../../core/kernel/assert.ts";
 import { Malformed } from "../../../core/kernel/bytes.ts";
 import { done, refused, type Outcome, type Refusal } from "../../../core/kernel/refusal.ts";
@@ -86,6 +86,7 @@ const versionSchema = z
       .boolean()
       .exactOptional()
       .describe("It and the live version were published without knowledge of each other."),
+    isUndecided: z.literal(true).exactOptional().describe("It is a rival against which nobody has decided."),
     isHeld: z.boolean().describe("Its bytes and files are here, so one can go back to it."),
     refusedFor: z.string().nullable().describe("Why no bolt may serve it; null if one may, or it was not read here."),
     isMissing: z
@@ -294,6 +295,7 @@ export const publishedSchema = answer("published", {
   behind: behindSchema
     .exactOptional()
     .describe("The bolts and machines that are too old to read the policy, and keep the one before."),
+  rivals: rivalsSchema.exactOptional().describe("Set if another version was published beside this one."),
   unconfirmed,
 });
 
@@ -506,6 +508,7 @@ export const policyVerbs = {
         .literal(true)
         .exactOptional()
         .describe("Another version may displace the live one. Publishing the live policy again settles that."),
+      rivals: rivalsSchema.exactOptional(),
     }),
     request: (input) => ({ type: "config-history", ...(input.cursor !== null && { cursor: input.cursor }) }),
   }),

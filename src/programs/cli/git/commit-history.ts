@@ -14,6 +14,8 @@ export interface CommitHistory {
   readonly withdrawn: readonly Committed[];
   /** The versions since the base of the rollout, which end with the live one. */
   readonly unfinished: readonly Version[];
+  /** The rivals of the live version against which nobody has decided. */
+  readonly rivals: readonly Version[];
 }
 
 /** The newest versions. If a rollback among them reaches further back, they include the page before, which has its commit. */
@@ -29,7 +31,7 @@ export function commitHistory(versions: readonly Version[]): CommitHistory {
     .slice(0, versions.findLastIndex(({ isLive }) => isLive) + 1)
     .filter(({ refusedFor, signatures }) => refusedFor === null && (signatures?.missing ?? 0) === 0);
   const standing: Version[] = [];
-  for (const one of served.filter((each) => !isWithdrawn(each))) {
+  for (const one of served.filter((each) => !isWithdrawn(each) && each.isRival !== true)) {
     const before = standing.at(-1);
     // What a rollback has passed over is withdrawn, so it follows the version that it went back to.
     const repeats = one.rollback !== undefined || one.tree === before?.tree;
@@ -43,6 +45,7 @@ export function commitHistory(versions: readonly Version[]): CommitHistory {
     done: committed.findLast(isDone),
     withdrawn: served.filter(isWithdrawn).filter(hasCommit),
     unfinished: standing.slice(standing.findLastIndex(isDone) + 1),
+    rivals: versions.filter(({ isUndecided }) => isUndecided),
   };
 }
 

@@ -1,8 +1,12 @@
-/** Refuses a publish whose checkout lacks the commit of the live version, and would therefore undo it (PO-120). */
+/**
+ * Refuses a publish whose checkout lacks the commit of the live version, and would therefore undo it (PO-120). One that
+ * has the commits of both sides of a conflict is their merge (PO-151).
+ */
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
 import type { Checkout } from "./checkout.ts";
-import type { Committed } from "./commit-history.ts";
+import type { CommitHistory, Committed } from "./commit-history.ts";
+import { waives, type Overriding } from "../../../core/protocol/overrides.ts";
 
 /** Null if the checkout contains that version's commit. A queued job also has to know that the commit is no later one. */
 export async function whyDiverged(
@@ -27,4 +31,26 @@ export async function whyDiverged(
   const next =
     "run `git pull`, or merge that commit into your branch. To overwrite it instead, add --despite COMMIT_DIVERGED";
   return { code: "COMMIT_DIVERGED", message, value: commit, next };
+}
+
+/** Whether the checkout ends a conflict. Git knows nothing of a rollback, so only a person can merge one. */
+export async function mergesRivals(
+  checkout: Pick<Checkout, "commit" | "contains">,
+  { live, rivals }: CommitHistory,
+): Promise<boolean> {
+  if (live === undefined || rivals.length === 0) return false;
+  for (const { commit, rollback } of [live, ...rivals])
+    if (commit === undefined || rollback !== undefined || !(await checkout.contains(checkout.commit, commit)))
+      return false;
+  return true;
+}
+
+/** The options, with the refusal of a conflict waived if the checkout ends it. */
+export async function withMerge<Options extends Overriding>(
+  options: Options,
+  checkout: Checkout,
+  history: CommitHistory,
+): Promise<Options> {
+  if (waives(options, "POLICY_CONFLICT") || !(await mergesRivals(checkout, history))) return options;
+  return { ...options, despite: [...(options.despite ?? []), "POLICY_CONFLICT"] };
 }

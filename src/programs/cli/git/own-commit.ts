@@ -10,7 +10,7 @@ import { localConfig } from "../server/local-server.ts";
 import { refusalIn, type Session } from "../session.ts";
 import { Checkout, checkoutOf, type NoCommit } from "./checkout.ts";
 import { askVersions, commitHistory } from "./commit-history.ts";
-import { whyDiverged } from "./divergence.ts";
+import { whyDiverged, withMerge } from "./divergence.ts";
 import { liveNumber } from "./queue-moves.ts";
 
 /** The checkout of the folder that will be published. Without --stacks, that is ./stacks only if authors are on. */
@@ -51,7 +51,8 @@ async function afterLiveCommit(session: Session, options: PublishOptions, head: 
     if (!options.dryRun) throw new Refused(diverged);
     session.note(`Warning: ${wouldBeRefused(diverged)}`);
   }
-  return options.dryRun ? options : { ...options, git: { afterVersion: liveNumber(history) } };
+  const merging = await withMerge(options, head, history);
+  return options.dryRun ? merging : { ...merging, git: { afterVersion: liveNumber(history) } };
 }
 
 /** The server names the unfinished versions. Only git knows the earlier commits that have no version of their own. */

@@ -59,7 +59,8 @@ export function nextMove(job: JobState, situation: Situation): Move {
   const { live } = history;
   const mayPublish = carrier === null || isRerun(job, carrier);
   if (!mayPublish && isDone(carrier)) return { type: "done", carrier };
-  if (live === undefined || isDone(live) || (mayPublish && job.isNow)) return takeTurn(job, situation);
+  if (live === undefined || isDone(live) || (mayPublish && (job.isNow || history.rivals.length > 0)))
+    return takeTurn(job, situation);
   const rollout = liveRollout(situation);
   if (rollout === null) return { type: "await status", live };
   if (!mayPublish) return { type: "follow", live, rollout };

@@ -5,7 +5,7 @@ import { waives, type Overriding } from "../../../core/protocol/overrides.ts";
 import { isOf, rolloutEnded } from "../rollout/waiting.ts";
 import type { Checkout, LoggedCommit } from "./checkout.ts";
 import { isDone, type CommitHistory, type Committed, type Version } from "./commit-history.ts";
-import { whyDiverged } from "./divergence.ts";
+import { mergesRivals, whyDiverged } from "./divergence.ts";
 import { revertedCommit } from "./reverts.ts";
 
 export interface Job extends Overriding {
@@ -23,6 +23,7 @@ export async function carrierOf(job: Job, history: CommitHistory): Promise<Versi
   const { checkout, isForced, followed } = job;
   const { standing, live, newest, done, withdrawn } = history;
   const carries = ({ commit }: Committed): Promise<boolean> => checkout.contains(commit, checkout.commit);
+  if (history.rivals.length > 0) return placeInConflict(job, history);
   const known = standing.find((one) => followed !== null && isOf(one, followed));
   if (known !== undefined && known === live) return known;
   if (known?.setbacks?.includes("halted") === true) {
@@ -48,6 +49,25 @@ export async function carrierOf(job: Job, history: CommitHistory): Promise<Versi
   // A commit that cannot be compared may contain the job's own.
   if (followed !== null && diverged?.code !== "COMMIT_UNKNOWN") throw rolloutEnded(followed.version, "superseded");
   if (diverged !== null && (followed !== null || !waives(job, diverged.code))) throw new Refused(diverged);
+  return null;
+}
+
+/** No version reaches both sides of a conflict. The job publishes their merge, or the server tells it what is missing. */
+async function placeInConflict(job: Job, history: CommitHistory): Promise<null> {
+  const { checkout, isForced, followed } = job;
+  if (await mergesRivals(checkout, history)) return null;
+  if (followed !== null) {
+    const message = `Version ${followed.version} may not reach all machines, because another one was published beside it.`;
+    throw new Refused({
+      code: "VERSION_HAS_RIVAL",
+      message,
+      next: "merge the two, as vigocli config status describes",
+    });
+  }
+  const { newest } = history;
+  const isWaived = !isForced && waives(job, "POLICY_CONFLICT");
+  const diverged = isWaived && newest !== undefined ? await whyDiverged(checkout, newest, true) : null;
+  if (diverged !== null && !waives(job, diverged.code)) throw new Refused(diverged);
   return null;
 }
 

@@ -37,6 +37,7 @@ import {
   type Seen,
 } from "./queue-moves.ts";
 import { carrierOf, reinstatedBy, type Job } from "./queue-place.ts";
+import { withMerge } from "./divergence.ts";
 
 export interface Publisher {
   /** Publishes the folder, and prints the outcome. Null after a dry run or a proposal. */
@@ -188,7 +189,8 @@ class QueuedJob implements Job {
     const reinstates = this.#state.hasWaves ? await this.#reinstated(history) : [];
     // A commit gets a version even if it changes nothing. Otherwise the late job of a commit that it reverts would publish.
     const again = history.live?.commit !== commit;
-    return { ...this.#options, git: { commit, afterVersion: liveNumber(history), again, reinstates } };
+    const options = await withMerge(this.#options, checkout, history);
+    return { ...options, git: { commit, afterVersion: liveNumber(history), again, reinstates } };
   }
 
   /** The numbers of the withdrawn versions that may come back. The job's log names them, with the reason. */

@@ -80,6 +80,7 @@ export function addPolicyCommands(group: Command, host: CliHost): void {
 async function showStatus(session: Session): Promise<void> {
   const { live, ahead, complete, vacant, bolts: unsorted } = await session.ask("config-status", {});
   const versions = await askVersions(session);
+  const history = versions.some(({ isRival }) => isRival) ? await session.ask("config-history", {}) : {};
   const counts = live === null ? null : await askApplied(session);
   const rollout = live === null ? undefined : await rolloutUnderWay(session);
   const commit = commitHistory(versions).live?.commit;
@@ -124,7 +125,7 @@ async function showStatus(session: Session): Promise<void> {
     ...(vacant === undefined
       ? []
       : [["not asked", `${vacant.join(", ")} (out of service, without machines)`] as const]),
-    ...versionTroubleLines(versions, ahead, live?.version ?? null),
+    ...versionTroubleLines({ ...history, versions }, ahead, live?.version ?? null),
   ];
   session.show({ rows: bolts, columns, nameOf: ({ name }) => name, json, heading });
   if (!complete) throw unanswered(bolts.filter((one) => one.missing !== null).map(({ name }) => name));
@@ -143,6 +144,7 @@ const fromCommit: Column<Version> = { name: "COMMIT", of: ({ commit }) => shortI
 async function wholeHistory(session: Session, retries = 3): Promise<Outputs["config history"]> {
   let page = await session.ask("config-history", {});
   const pages = [page.versions];
+  const { rivals } = page;
   try {
     while (page.next !== undefined) {
       page = await session.ask("config-history", { cursor: page.next });
@@ -152,11 +154,11 @@ async function wholeHistory(session: Session, retries = 3): Promise<Outputs["con
     if (refusalIn(caught).code !== "CURSOR_INVALID" || retries === 0) throw caught;
     return wholeHistory(session, retries - 1);
   }
-  return { versions: pages.reverse().flat(), older: 0 };
+  return { versions: pages.reverse().flat(), older: 0, ...(rivals && { rivals }) };
 }
 
 async function showHistory(session: Session, all: boolean): Promise<void> {
-  const { versions, older } = await (all ? wholeHistory(session) : session.ask("config-history", {}));
+  const { versions, older, rivals } = await (all ? wholeHistory(session) : session.ask("config-history", {}));
   const columns: readonly Column<Version>[] = [
     { name: "VERSION", of: ({ version }) => String(version), sortKey: ({ version }) => version },
     ageColumn("PUBLISHED", ({ wallMs }) => wallMs),
@@ -181,7 +183,7 @@ async function showHistory(session: Session, all: boolean): Promise<void> {
   ];
   const cut: readonly HeadingLine[] =
     older === 0 ? [] : [["older", `${countText(older, "version")} not shown; --all shows every version`]];
-  const heading = [...cut, ...rivalLines(versions)];
+  const heading = [...cut, ...rivalLines(rivals)];
   session.show({
     rows: versions,
     columns,

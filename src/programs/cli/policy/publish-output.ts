@@ -28,6 +28,7 @@ import { pauseLines } from "../../../adapters/wording/pause-text.ts";
 import { changeName, otherVersionLines, setbackWarning } from "../../../adapters/wording/publish-text.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { repeated } from "../../../adapters/input/command-line.ts";
+import { versionHasRival } from "../../../core/protocol/rivals.ts";
 
 export type Published = Answer<"config-publish">;
 
@@ -299,7 +300,8 @@ function signedOf({ by, pin }: Signatures): readonly HeadingLine[] {
 
 /**
  * Prints the outcome of a publish or of its dry run. `facts` are further lines for the table. Returns the
- * version that machines will get: null after a dry run or a proposal.
+ * version that machines will get: null after a dry run or a proposal. Throws `Refused` for one that has a rival, since
+ * no wait would see it reach all machines.
  */
 export function showPublished(
   session: Session,
@@ -342,6 +344,7 @@ export function showPublished(
       unseen,
       ...(published.unheard === undefined ? {} : { unheard: published.unheard }),
       ...(published.notAt && { notAt: published.notAt }),
+      ...(published.rivals && { rivals: published.rivals }),
       ...(behind === undefined ? {} : { behind }),
       ...(displaced === undefined ? {} : { displaced }),
       changes,
@@ -367,7 +370,9 @@ export function showPublished(
     name: String(version),
   });
   if (published.on !== undefined) showMachine(session, published.on);
-  return published.dryRun || (signatures?.missing ?? 0) > 0 ? null : published;
+  if (published.dryRun || (signatures?.missing ?? 0) > 0) return null;
+  if (published.rivals !== undefined) throw new Refused(versionHasRival(published.rivals));
+  return published;
 }
 
 /**

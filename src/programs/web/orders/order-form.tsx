@@ -13,6 +13,7 @@ import { usePreview, useSending, type Failure, type Field, type OrderDefinition,
 import { signInPaths } from "../../admin-api/words.ts";
 import { unconfirmedText } from "../../../adapters/wording/unconfirmed-text.ts";
 import type { VerbAnswer } from "../../admin-api/verbs.ts";
+import { versionHasRival } from "../../../core/protocol/rivals.ts";
 
 interface FormProps<Verb extends PageOrder> {
   readonly order: OrderDefinition<Verb>;
@@ -195,8 +196,10 @@ function Failed(props: { failure: Failure; fields: readonly Field[]; retry?: () 
 }
 
 function Unconfirmed({ verb, answer }: { verb: PageOrder; answer: VerbAnswer<PageOrder> }): JSX.Element | null {
-  if (!("unconfirmed" in answer)) return null;
-  const { message, next } = unconfirmedText(verb, answer.unconfirmed);
+  const rival = "rivals" in answer ? versionHasRival(answer.rivals) : null;
+  const trouble = "unconfirmed" in answer ? unconfirmedText(verb, answer.unconfirmed) : rival;
+  if (trouble === null) return null;
+  const { message, next } = trouble;
   return (
     <p>
       <State shape="warn">Not confirmed:</State> {message} Next: {next}.

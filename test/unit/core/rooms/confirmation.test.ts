@@ -202,3 +202,23 @@ test("BO-104 a dead bolt needs no second opinion once it has declared the others
   expect(order(harness, own, { type: "takeover", bolt: "b", dryRun: false }).answer.type).toBe("fenced");
   expect(order(harness, own, comeBack).answer.type).toBe("returned");
 });
+
+test("BO-102 a rollback names each bolt that lacks it with its machines, and waits once more when it is repeated", () => {
+  const { harness, own, others } = linked("abc");
+  order(harness, own, publishing(own));
+  order(harness, own, { ...publishing(own), policy: encodePolicy({ lines: [], crates: [], sources: [] }) });
+  harness.setLink(own, others[1], false);
+  const back = { type: "config-rollback", version: "1", comment: "", dryRun: false } as const;
+  for (const isNew of [true, false])
+    expect(order(harness, own, back).answer).toMatchObject({ isNew, unconfirmed: [{ name: "c", machines: 0 }] });
+  harness.link();
+  harness.run(3_000);
+  expect(order(harness, own, back)).toMatchObject({ answer: { version: 3 }, lacking: [] });
+});
+
+test("BO-105 a publish waits three seconds for the rows of a silent bolt, and is confirmed without them", () => {
+  const { harness, own } = linked("abc");
+  hang(harness, "c");
+  const { lacking, ms } = order(harness, own, publishing(own));
+  expect([lacking, Math.floor(ms / 1_000)]).toEqual([[], 3]);
+});

@@ -5,7 +5,7 @@
  * The version that is due is the live one, unless a rollout, a freeze or a hold says otherwise. Then the first of these
  * cases that applies decides:
  *
- *   1. no version is due, or the agent is ahead of this bolt (PO-103)    nothing
+ *   1. none is due, or the agent holds a later one or a rival (PO-150)   nothing
  *   2. it has the catalog, the stamp and the release of that version      nothing
  *   3. the version has authors                                           what their signatures allow (signed-reply.ts)
  *   4. it has the catalog                                                the stamp

@@ -9,7 +9,7 @@ import type { Ledger } from "../../fleet/envoys/records/ledger.ts";
 import type { ServedEnvoys } from "../../fleet/envoys/records/presence.ts";
 
 export interface DeliveryState {
-  /** The versions and catalogs of machines that were ahead of this bolt at their last check-in; see ahead.ts. */
+  /** The versions and catalogs of machines that kept a later version or a rival at their last check-in; see ahead.ts. */
   readonly ahead: Map<EnvoyId, { readonly held: HeldVersion; readonly fingerprint: string }>;
   /** The different versions of such machines, as each bolt last told them; this one too. */
   readonly heldVersions: Map<BoltId, readonly HeldVersion[]>;

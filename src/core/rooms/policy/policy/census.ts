@@ -24,10 +24,11 @@ import type { LeavingReport, MachinesReport, UnmatchedMachines } from "../../../
 import { nameOf } from "../../../roster/names.ts";
 import type { CallId } from "../../context.ts";
 import type { MemberReply } from "../../gather.ts";
-import type { Ahead, PolicyWorld } from "../world.ts";
+import type { Kept, PolicyWorld } from "../world.ts";
 import type { Census, PolicyContext, PolicyRoom, PublishRequest } from "./state.ts";
 import { peersInService } from "../../who-counts.ts";
 import type { ListedFleet } from "../../../protocol/machines.ts";
+import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
 
 /** A bolt with more envoys in its copy is not asked. */
 const askedMax = 2_000;
@@ -93,13 +94,22 @@ export interface Fleets extends Pick<PolicyWorld, "policy" | "rollout"> {
   readonly bolts: readonly { readonly name: string; readonly fleet: FleetTree | null }[];
   /** Rows of a fleet do not show the level of an agent, so a new one is assumed. This bolt knows its own old ones. */
   readonly oldAgents: ReadonlyMap<Hostname, number>;
-  readonly ahead: Ahead;
+  readonly ahead: Kept;
+  readonly rivals: Kept;
 }
 
 export function fleetsOf(census: Census | undefined, world: PolicyWorld): Fleets {
   const oldAgents = census === undefined ? new Map<Hostname, number>() : oldAgentsOf(world);
   const bolts = listedBy(census, world).map(({ bolt, tree }) => ({ name: nameOf(world, bolt), fleet: tree }));
-  return { census, bolts, oldAgents, ahead: world.ahead(), policy: world.policy, rollout: world.rollout };
+  return {
+    census,
+    bolts,
+    oldAgents,
+    ahead: world.ahead(),
+    rivals: world.keptRivals(),
+    policy: world.policy,
+    rollout: world.rollout,
+  };
 }
 
 function oldAgentsOf(world: PolicyWorld): ReadonlyMap<Hostname, number> {
@@ -166,21 +176,25 @@ export function* machinesReport({ fleets, hostnames, uncounted }: Counted, next:
 }
 
 /**
- * The machines that hold a later version than this bolt serves, by whether the next policy gives them another catalog.
+ * The machines that keep a later version or a rival, by whether the next policy gives them another catalog.
  * The own ones have shown theirs at a check-in. For those of other bolts, the last run tells.
  */
 export function* aheadOf(
-  { ahead, bolts, policy }: Fleets,
+  { ahead, rivals, bolts, policy }: Fleets,
   next: Policy,
 ): Sliced<Readonly<Record<"changing" | "equal", Hostname[]>>> {
   const found = { changing: [] as Hostname[], equal: [] as Hostname[] };
-  if (ahead.versions.length === 0) return found;
+  if (ahead.versions.length + rivals.versions.length === 0) return found;
+  const keeps = ({ hostname, policyVersion, fingerprint }: FleetRow): boolean =>
+    policyVersion > (policy?.version ?? 0) ||
+    (rivals.versions.some(({ version }) => version === policyVersion) &&
+      fingerprint !== policy?.fingerprintFor(hostname));
   const held = new Map<Hostname, string>();
   for (const { rows } of bolts.flatMap(({ fleet }) => fleet?.chunks ?? [])) {
-    for (const row of rows) if (row.policyVersion > (policy?.version ?? 0)) held.set(row.hostname, row.fingerprint);
+    for (const row of rows) if (keeps(row)) held.set(row.hostname, row.fingerprint);
     yield;
   }
-  for (const { hostname, fingerprint } of ahead.machines) held.set(hostname, fingerprint);
+  for (const { hostname, fingerprint } of [...ahead.machines, ...rivals.machines]) held.set(hostname, fingerprint);
   const given = new LivePolicy(next, 0, "");
   for (const [hostname, fingerprint] of held) {
     (given.fingerprintFor(hostname) === fingerprint ? found.equal : found.changing).push(hostname);

@@ -1,5 +1,5 @@
 /**
- * `config diff`: compares a version with the one served before it, as a whole or for one machine. The answer has each
+ * `config diff`: compares a version with the last one that it knew, as a whole or for one machine. The answer has each
  * change by name, and its old and new text without secrets.
  *
  *   asked --> its bytes --> those of the version before it, if any --> the changed files, one by one --> answered
@@ -37,6 +37,8 @@ import type { Comparison, Found, PolicyContext, PolicyRoom } from "./state.ts";
 import { findVersion, versionReports } from "./versions.ts";
 import { keepOf } from "../../../protocol/kept-versions.ts";
 import { wasNeverServed } from "./archive.ts";
+import { isWhole } from "./rivals.ts";
+import { knowledgeAmong } from "../side-by-side.ts";
 
 /** The most bytes of source files that one answer shows. */
 const filesBytesMax = 1_048_576;
@@ -52,10 +54,9 @@ export function compare(
   if (!found.ok) return refuse(call, found.refusal, ctx);
   const version = found.value;
   const earlier = new Set(history.slice(0, history.indexOf(version)));
-  const served = acceptedOf(ctx.world, history).filter(
-    ({ tree }) => !room.unservable.has(tree) && (room.authors.versions.get(tree)?.missing ?? 0) === 0,
-  );
-  const before = served.findLast((one) => earlier.has(one) && !wasNeverServed(room, one.tree)) ?? null;
+  const served = acceptedOf(ctx.world, history).filter((one) => isWhole(room, one) && !wasNeverServed(room, one.tree));
+  const knows = knowledgeAmong(history, ctx.world);
+  const before = served.findLast((one) => earlier.has(one) && knows(version, one)) ?? null;
   // Stored by 0.3.0: a standalone history without its old versions. Its first one may have had a predecessor.
   const isCut = version.row === null && earlier.size === 0 && version.version > 1;
   if (isCut) return refuse(call, refusals.versionGone(version.version - 1, keepOf(ctx.world.config)), ctx);

@@ -76,7 +76,7 @@ function versionWith(
   const all = done.length === 0 && rowless ? [{ ...rowless, author: null, comment: "", wallMs: 0 }] : done;
   const named = all.findLast((one) => {
     const rollbacks = history.filter((later) => later.version > one.version && targetOf(later) !== undefined);
-    return !withdrawalsIn([one, ...rollbacks]).some(({ version }) => version === one);
+    return !withdrawalsIn([one, ...rollbacks], world).some(({ version }) => version === one);
   });
   return { named, isWithdrawn: named === undefined && all.length > 0 };
 }

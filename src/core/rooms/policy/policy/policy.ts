@@ -26,7 +26,7 @@ import type { CallId, World } from "../../context.ts";
 import type { PolicyWorld } from "../world.ts";
 import type { Room, Handlers, OutcomeHandlers } from "../../room.ts";
 import { failedWrite } from "../../storage.ts";
-import { followRollout, onBaseLoaded, serve } from "./base.ts";
+import { followRollout, onBaseLoaded } from "./base.ts";
 import { baseLackOf } from "./base-lack.ts";
 import { readsFirst } from "./large.ts";
 import { takeCensusPage } from "./census.ts";
@@ -97,6 +97,8 @@ import type { Appended } from "../../spanner/events.ts";
 import { archived, archiveUnused, onArchived, onLoadedForArchive, savedArchive } from "./archive.ts";
 import type { AwaitedBy, SelfCheck } from "../../self-check.ts";
 import { checkPolicy } from "./self-check.ts";
+import { followConflict, onSideLoaded, onSidesCompared, rivalsReport } from "./conflict.ts";
+import type { RivalsReport } from "../../../protocol/rivals.ts";
 
 type Outcomes = OutcomeHandlers<PolicyContinuations>;
 
@@ -151,6 +153,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       isLoadingBase: false,
       undoneRollout: null,
       frozen: savedFrozen(settings),
+      sides: null,
       retryAt: null,
       failures: 0,
       unavailable: new Set(),
@@ -179,6 +182,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
         prepared: ({ call, bytes }) => onComputed(room, call, { bytes }, ctx),
         reported: ({ call, reported }) => onComputed(room, call, { reported }, ctx),
         returning: (result) => onChecking(room, result.call, result, ctx),
+        sides: (compared) => onSidesCompared(room, compared),
         changes: ({ comparison, found }) => onChangesFound(room, unpacked(found), comparison, ctx),
       },
       admin: {
@@ -253,6 +257,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
         serve: (next, page) => read(next.version.tree, page, next),
         base: (next, page) => read(next.tree, page, next),
         frozen: (next, page) => read(next.tree, page, next),
+        sides: (loading, page) => onSideLoaded(room, policyPage(page).bytes, loading, ctx),
         page: ({ call }, page) => {
           const { bytes, length } = policyPage(page);
           ctx.respond(call, { type: "policy-page", bytes, length });
@@ -397,7 +402,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
 
   /** `hostname` is the agent's name in the fleet; null for an agent that is not in it. */
   onAgentFile(call: CallId, hostname: Hostname | null, request: FilePartRequest, ctx: PolicyContext): void {
-    giveToAgent(this.#room.files, call, hostname, request, ctx);
+    giveToAgent(this.#room, call, hostname, request, ctx);
   }
 
   #onFileDone(outcome: FileOutcome, continuation: FileContinuation, ctx: PolicyContext): void {
@@ -457,6 +462,11 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
   complete(status: StatusReport, world: PolicyWorld): StatusReport {
     const fetching = fetchingOf(this.#room, world);
     return withVersionTrouble(fetching === null ? status : { ...status, fetching }, this.#room, world);
+  }
+
+  conflict(world: PolicyWorld): RivalsReport | null {
+    const rivals = rivalsReport(this.#room, world);
+    return rivals?.isUndecided ? rivals : null;
   }
 
   isFetchingFiles(world: World): boolean {
@@ -536,6 +546,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       room.held.has(tree) && !room.unservable.has(tree) && mayServe(room.authors, tree);
     const best = newestServable(accepted, isServable);
     followFreezes(room, ctx);
+    followConflict(room, ctx);
     saveServedPolicy(room, ctx);
     const history = keptHistory(room, ctx.world);
     this.#deleteUnused(accepted, history, best, ctx);
@@ -557,7 +568,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     if (best === undefined || this.#room.loading !== null || isServed(best, ctx.world)) return;
     if (policy?.digest === best.tree) {
       const live = new LivePolicy(policy.policy, best.version, best.tree, best.row, policy.bytes());
-      return serve(this.#room, live, ctx);
+      return serveLive(this.#room, live, ctx);
     }
     this.#room.loading = best.tree;
     const query = { type: "policy", digest: best.tree, from: 0, limit: policyLimits.bytes } as const;

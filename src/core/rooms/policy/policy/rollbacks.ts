@@ -1,6 +1,6 @@
 /**
  * What the rollbacks of a history mean: which versions they have withdrawn (PO-30), and whether machines are to be
- * pushed. A rollback withdraws the versions after the one that it goes back to, and undoes earlier rollbacks
+ * pushed. A rollback withdraws the versions that it knew and that its target did not, and undoes earlier rollbacks
  * among them.
  */
 import type { LivePolicy } from "../../../policy/live.ts";
@@ -11,6 +11,8 @@ import { serve } from "./base.ts";
 import { acceptedOf, historyOf, keptPolicies, type PolicyVersion } from "./history.ts";
 import { upToFounding } from "./past-versions.ts";
 import type { PolicyContext, PolicyRoom, Withdrawal } from "./state.ts";
+import { knowledgeAmong } from "../side-by-side.ts";
+import { isWhole } from "./rivals.ts";
 
 /** The number of the version that a rollback went back to. Stored by 0.1.0: only in the comment. */
 export function targetOf({ rollback, comment }: PolicyVersion): number | undefined {
@@ -19,22 +21,34 @@ export function targetOf({ rollback, comment }: PolicyVersion): number | undefin
 }
 
 /** The versions that are withdrawn once all of these have been published, the oldest first. */
-export function withdrawalsIn(versions: readonly PolicyVersion[]): Withdrawal[] {
-  // This walks back from the newest version. A rollback withdraws all versions after its target, where the walk goes on.
-  // An ordinary version is treated like a rollback to the version just before it.
+export function withdrawalsIn(versions: readonly PolicyVersion[], world: World): Withdrawal[] {
+  // This walks back from the newest version. The walk passes over what a rollback withdraws.
   const withdrawals: Withdrawal[] = [];
-  const left = [...versions];
-  const firstAt = new Map(versions.map(({ version, tree }, at) => [`${version} ${tree}`, at] as const).reverse());
+  const knows = knowledgeAmong(versions, world);
+  let left = [...versions];
   for (let rollback = left.pop(); rollback !== undefined; rollback = left.pop()) {
     const { tree } = rollback;
-    const to = targetOf(rollback) ?? Infinity;
+    const to = targetOf(rollback);
+    if (to === undefined) continue;
     // During a network partition two versions may have got the same number, so the one with the same bytes is
     // preferred.
-    const hasSame = (firstAt.get(`${to} ${tree}`) ?? Infinity) < left.length;
+    const hasSame = left.some((one) => one.version === to && one.tree === tree);
     const target = left.findLastIndex((one) => (hasSame ? one.version === to && one.tree === tree : one.version <= to));
-    for (const version of left.splice(target + 1).reverse()) withdrawals.push({ version, rollback });
+    const gone = new Set(unknownTo(target, left, knows).filter((one) => knows(rollback, one)));
+    for (const version of [...gone].reverse()) withdrawals.push({ version, rollback });
+    left = left.filter((one) => !gone.has(one));
   }
   return withdrawals.reverse().filter(({ version, rollback }) => version.tree !== rollback.tree);
+}
+
+/** The versions that the one at this position did not know: all later ones, and its rivals. */
+export function unknownTo(
+  at: number,
+  versions: readonly PolicyVersion[],
+  knows: ReturnType<typeof knowledgeAmong>,
+): PolicyVersion[] {
+  const target = versions[at];
+  return versions.filter((one, place) => target === undefined || place > at || !knows(target, one));
 }
 
 /**
@@ -49,10 +63,6 @@ export function servedVersions(
   const accepted = acceptedOf(world, history);
   const whole = accepted.filter((one) => isWhole(room, one));
   return whole.slice(0, whole.findLastIndex((one) => mayBeServed(room, accepted, one)) + 1);
-}
-
-function isWhole({ unservable, authors }: PolicyRoom, { tree }: PolicyVersion): boolean {
-  return !unservable.has(tree) && (authors.versions.get(tree)?.missing ?? 0) === 0;
 }
 
 /** The newest served versions, also from before a founding, by default as far back as their bytes are in the database. */
@@ -72,7 +82,7 @@ export function recentVersions(room: PolicyRoom, world: World, count: number = k
 export function withdrawnNumbers(room: PolicyRoom, world: World): readonly number[] {
   const newest = historyOf(world, room.standaloneHistory).slice(-keptPolicies);
   if (newest.every((one) => targetOf(one) === undefined)) return [];
-  return withdrawalsIn(servedVersions(room, world, newest)).map(({ version }) => version.version);
+  return withdrawalsIn(servedVersions(room, world, newest), world).map(({ version }) => version.version);
 }
 
 /** The newest rollback after the served version that is ready. It does not wait for the files of a later version. */
@@ -91,7 +101,7 @@ export function passedRollback(
 export function serveLive(room: PolicyRoom, live: LivePolicy, ctx: PolicyContext): void {
   const before = ctx.world.policy;
   serve(room, live, ctx);
-  if (before === null || before.digest === live.digest) return;
+  if (before === null) return;
   const isPassed = ({ row, version }: PolicyVersion): boolean =>
     version <= live.version && (version > before.version || (row !== null && row === live.row));
   if (servedVersions(room, ctx.world).some((one) => one.rollback?.push === true && isPassed(one)))

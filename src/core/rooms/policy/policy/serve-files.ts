@@ -5,24 +5,31 @@ import type { CallId } from "../../context.ts";
 import { onFileLost } from "./kept-files.ts";
 import { whyUnavailable } from "./file-progress.ts";
 import * as refusals from "./refusals.ts";
-import type { FileRead, FilesState, PolicyContext } from "./state.ts";
+import type { FileRead, FilesState, PolicyContext, PolicyRoom } from "./state.ts";
 import type { LivePolicy } from "../../../policy/live.ts";
+import { rivalPolicy } from "./conflict.ts";
 
 /** The most parts that are read for agents at once: far fewer than the requests that a bolt keeps open (FI-7). */
 export const readsMax = 256;
 
 /** `hostname` is the agent's name in the fleet; null for an agent that is not in it. */
 export function giveToAgent(
-  files: FilesState,
+  room: PolicyRoom,
   call: CallId,
   hostname: Hostname | null,
   request: FilePartRequest,
   ctx: PolicyContext,
 ): void {
   if (hostname === null) return ctx.respond(call, { type: "refused", refusal: refusals.sourceForEnvoys });
+  const { files } = room;
   const { policy, rollout } = ctx.world;
   const gives = (one?: LivePolicy | null): boolean => one?.givesFile(hostname, request.digest) === true;
-  if (!gives(policy) && !gives(rollout?.base) && !gives(ctx.world.pauses().frozenFor(hostname))) {
+  if (
+    !gives(policy) &&
+    !gives(rollout?.base) &&
+    !gives(ctx.world.pauses().frozenFor(hostname)) &&
+    !gives(rivalPolicy(room))
+  ) {
     return ctx.respond(call, { type: "refused", refusal: refusals.sourceNotNamed });
   }
   if (files.reads >= readsMax) {

@@ -33,6 +33,7 @@ import type { PolicyContext, PolicyRoom, StacksBase } from "./state.ts";
 import { countingVersions } from "./versions.ts";
 import { splitComment } from "../../../protocol/version-comment.ts";
 import type { PolicyWorld } from "../world.ts";
+import { conflictOf, sidesOf } from "./rivals.ts";
 
 const baseForm: Form<StacksBase> = recordForm<StacksBase>({
   rows: listForm(isText),
@@ -164,6 +165,9 @@ export function publishedElsewhere(
   // that is a rollback, deleting it would hide the release that it goes back to, which `servedVersions` still has.
   const counting = new Set(leftToContent.length === 0 ? countingVersions(room, world) : servedVersions(room, world));
   for (const one of leftToContent) counting.delete(one);
+  // A conflict has its own refusal, and who waives that says that the folder has both sides.
+  const conflict = conflictOf(room, world);
+  for (const one of conflict === null ? [] : sidesOf(room, conflict, world).since) counting.delete(one);
   // The walk goes from newest to oldest. The folder has all remaining versions of `coveredAuthors`, unless `base.lacks`
   // or `base.restoredAt` says otherwise.
   const coveredAuthors = new Set([world.self]);
@@ -187,7 +191,10 @@ export function publishedElsewhere(
 
 /** Rollbacks and the versions that they have withdrawn. withdrawn-check.ts compares a folder with their content. */
 function judgedByContent(room: PolicyRoom, world: World): readonly PolicyVersion[] {
-  const versions = withdrawalsIn(recentVersions(room, world)).flatMap(({ version, rollback }) => [version, rollback]);
+  const versions = withdrawalsIn(recentVersions(room, world), world).flatMap(({ version, rollback }) => [
+    version,
+    rollback,
+  ]);
   // Content can be compared only while `room.held` has all of it. Otherwise these count like any other version.
   return versions.every(({ tree }) => room.held.has(tree)) ? versions : [];
 }

@@ -38,6 +38,7 @@ import type { SignedPosition, VersionPosition } from "../../../authors/position.
 import type { Signing } from "../../../policy/signing.ts";
 import type { DryRunReport } from "../../../fleet-model/dry-run.ts";
 import type { CrateAssertions } from "../../../fleet-model/failed-assertion.ts";
+import type { PolicyImage } from "../../../policy/live.ts";
 
 /** The fetch of a policy, page by page from one bolt at a time. */
 export interface PolicyFetch {
@@ -388,6 +389,23 @@ export interface FrozenVersion extends Pick<Version, "row" | "version" | "tree">
   bytes: Uint8Array | null;
 }
 
+export interface ComparedSides {
+  /** Names the live version and the newest rival. */
+  readonly key: string;
+  /** What each of the two has changed; empty until that is known. */
+  readonly changes: readonly (readonly string[])[];
+  readonly rival: PolicyImage | null;
+}
+
+/** `trees`: the rival, the live version, and the last that both knew, if there is one. `policies`: those loaded so far. */
+export interface LoadingSides {
+  readonly type: "sides";
+  readonly key: string;
+  readonly rival: PolicyVersion;
+  readonly trees: readonly string[];
+  readonly policies: readonly Uint8Array[];
+}
+
 export interface FrozenState {
   versions: readonly FrozenVersion[];
   /** The digests of those that are not kept, because a rollback has withdrawn them. */
@@ -430,6 +448,8 @@ export interface PolicyState {
   /** The rollout of the served version, finished or not, if the history has lost that version (base.ts). */
   readonly undoneRollout: Staged | null;
   readonly frozen: FrozenState;
+  /** The comparison of the present conflict, once it has begun (conflict.ts). */
+  readonly sides: ComparedSides | null;
   /** The time of the next fetch after no bolt had a policy, and the number of failures. */
   readonly retryAt: Micros | null;
   readonly failures: number;
@@ -452,6 +472,7 @@ export interface PolicyContinuations {
     | { readonly type: "serve"; readonly version: PolicyVersion }
     | { readonly type: "base"; readonly tree: string }
     | { readonly type: "frozen"; readonly tree: string }
+    | LoadingSides
     | { readonly type: "page"; readonly call: CallId }
     | { readonly type: "withdrawn"; readonly call: CallId }
     | {
@@ -478,6 +499,7 @@ export interface PolicyContinuations {
       };
   readonly compute:
     | { readonly type: "read"; readonly bytes: Uint8Array; readonly next: ReadContinuation }
+    | ({ readonly type: "sides" } & Omit<ComparedSides, "rival">)
     | { readonly type: "prepared"; readonly call: CallId; readonly bytes: Uint8Array }
     | { readonly type: "reported"; readonly call: CallId; readonly reported: NonNullable<PublishRequest["reported"]> }
     | { readonly type: "returning"; readonly call: CallId; readonly returning: Packed<Returning> }
@@ -541,6 +563,7 @@ export interface PolicyRoom {
   isLoadingBase: boolean;
   undoneRollout: Staged | null;
   readonly frozen: FrozenState;
+  sides: ComparedSides | null;
   retryAt: Micros | null;
   failures: number;
   readonly unavailable: Set<string>;

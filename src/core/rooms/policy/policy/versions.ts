@@ -4,7 +4,7 @@ import { extended } from "../../../kernel/collections.ts";
 import { done, refused, type Outcome } from "../../../kernel/refusal.ts";
 import type { AdminAnswer } from "../../../protocol/admin.ts";
 import type { ListedVersion, VersionReport, Setback, SignatureReport } from "../../../protocol/policy.ts";
-import type { FilesProgress, NamedVersion, StatusReport } from "../../../protocol/status.ts";
+import type { FilesProgress, StatusReport } from "../../../protocol/status.ts";
 import { nameOf } from "../../../roster/names.ts";
 import { isStandalone } from "../../../roster/view.ts";
 import type { CallId, World } from "../../context.ts";
@@ -18,12 +18,14 @@ import type { PolicyContext, PolicyRoom } from "./state.ts";
 import { fileProgress, whyUnavailable } from "./file-progress.ts";
 import { missingFiles } from "./kept-files.ts";
 import { mayBeServed, signatureReport } from "./authors.ts";
-import { rivalsOf } from "./rivals.ts";
-import { recentVersions, targetOf, withdrawalsIn } from "./rollbacks.ts";
+import { rivalsOf, conflictOf } from "./rivals.ts";
+import { recentVersions, targetOf, withdrawalsIn, unknownTo } from "./rollbacks.ts";
 import { splitComment } from "../../../protocol/version-comment.ts";
 import { keepLimits, keepOf } from "../../../protocol/kept-versions.ts";
 import { archived, wasNeverServed } from "./archive.ts";
 import { completeTrees } from "./archive-index.ts";
+import { rivalsReport } from "./conflict.ts";
+import { knowledgeAmong } from "../side-by-side.ts";
 
 /** The most versions in the first page of the history, which many commands read, and in each further one. */
 const historyPages = { first: 200, further: 1_000 } as const;
@@ -86,12 +88,14 @@ export function historyAnswer(
   const history = listedHistory(room, world);
   const older = Math.max(0, end === undefined ? history.length - historyPages.first : end - historyPages.further);
   const next = cursorAt(history, older);
+  const rivals = rivalsReport(room, world);
   return {
     type: "policy-history",
     versions: versionReports(room, world, history.slice(older, end)),
     older,
     ...(next !== undefined && { next }),
     ...(isDisputed(room, world) && { isDisputed: true }),
+    ...(rivals && { rivals }),
   };
 }
 
@@ -123,6 +127,7 @@ export function versionReports(
   const live = accepted.findLast((one) => counts(room, accepted, one));
   const later = new Set(history.slice(live === undefined ? 0 : history.lastIndexOf(live) + 1).map(keyOf));
   const rivals = new Set(rivalsOf(room, world).map(keyOf));
+  const undecided = new Set(conflictOf(room, world)?.rivals.map(keyOf));
   const liveKey = live && keyOf(live);
   const setbacksOf = setbackFinder(room, world);
   const complete = completeTrees(room.archive.index, room.files.held);
@@ -136,6 +141,7 @@ export function versionReports(
       ...setbacksOf(version),
       isLive: key === liveKey,
       ...(rivals.has(key) ? { isRival: true } : {}),
+      ...(undecided.has(key) ? { isUndecided: true as const } : {}),
       isHeld: entry
         ? complete.has(version.tree)
         : room.held.has(version.tree) && missingFiles(room.files, version.tree).length === 0,
@@ -158,7 +164,7 @@ export function setbackFinder(
   const reach = Math.min(...kept.map((one) => targetOf(one) ?? Infinity));
   const earlier = served.slice(0, -kept.length).filter(({ version }) => version >= reach);
   const judged = [...earlier, ...kept].filter(({ tree }) => !wasNeverServed(room, tree));
-  const withdrawn = new Set(withdrawalsIn(judged).map(({ version }) => keyOf(version)));
+  const withdrawn = new Set(withdrawalsIn(judged, world).map(({ version }) => keyOf(version)));
   return (version) => {
     const setbacks: Setback[] = [];
     if (version.stage !== undefined && ordersOf(version, world).halts.length > 0) setbacks.push("halted");
@@ -173,7 +179,7 @@ function listed({ row, author, version, tree, comment, wallMs }: PolicyVersion, 
 }
 
 /**
- * The versions after `base` that differ from it and are not withdrawn, the oldest first. No more are listed than any
+ * The versions that `base` did not know, that differ from it and are not withdrawn, the oldest first. No more are listed than any
  * bolt can keep; `older` counts the others.
  */
 export function versionsSince(
@@ -185,11 +191,11 @@ export function versionsSince(
   const at = served.findLastIndex(({ version, tree }) => version === base?.version && tree === base.tree);
   // A rollback among these may name an earlier version that shares its number with one of them.
   const withdrawn = new Set(
-    withdrawalsIn(served.slice(Math.max(0, at - keepLimits.most))).map(({ version }) => version),
+    withdrawalsIn(served.slice(Math.max(0, at - keepLimits.most)), world).map(({ version }) => version),
   );
-  const since = served
-    .slice(at + 1)
-    .filter((one) => one.tree !== base?.tree && !withdrawn.has(one) && !wasNeverServed(room, one.tree));
+  const since = unknownTo(at, served, knowledgeAmong(served, world)).filter(
+    (one) => one.tree !== base?.tree && !withdrawn.has(one) && !wasNeverServed(room, one.tree),
+  );
   const older = Math.max(0, since.length - keepLimits.most);
   return { versions: since.slice(older).map((one) => listed(one, world)), older };
 }
@@ -205,16 +211,8 @@ export function fetchingOf(room: PolicyRoom, world: World): FilesProgress | null
 
 /** Adds to a status the rivals of the live version and the machines that are ahead of this bolt, if there are any. */
 export function withVersionTrouble(status: StatusReport, room: PolicyRoom, world: PolicyWorld): StatusReport {
-  const named = ({ version, row, author }: PolicyVersion): NamedVersion => {
-    return { version, row, bolt: author === null ? status.name : nameOf(world, author) };
-  };
-  const rivals = rivalsOf(room, world);
-  const newest = rivals.at(-1);
-  const live = newest && countingVersions(room, world).at(-1);
-  const withRivals =
-    newest === undefined || live === undefined
-      ? status
-      : { ...status, rivals: { live: named(live), newest: named(newest), count: rivals.length } };
+  const rivals = rivalsReport(room, world);
+  const withRivals = rivals === null ? status : { ...status, rivals };
   const { machines } = world.ahead();
   if (machines.length === 0) return withRivals;
   const hostnames = machines

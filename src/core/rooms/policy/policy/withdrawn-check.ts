@@ -66,7 +66,7 @@ export function needsWithdrawnCheck(
   const versions = versionsToCheck(room, tree, request, world);
   const isNeeded =
     firstRepeat(versions, world) !== undefined ||
-    barredIn(versions, request).length > 0 ||
+    barredIn(versions, request, world).length > 0 ||
     haltedFor(room, tree, request, world) !== null;
   return isNeeded && request.checked?.at !== momentOf(room, request, world);
 }
@@ -82,8 +82,8 @@ function versionsToCheck(
   return versions.at(-1)?.tree === tree ? [] : versions;
 }
 
-function barredIn(versions: readonly PolicyVersion[], { reinstates = [] }: PublishRequest): Withdrawal[] {
-  return withdrawalsIn(versions).filter(({ version }) => !reinstates.includes(version.version));
+function barredIn(versions: readonly PolicyVersion[], { reinstates = [] }: PublishRequest, world: World): Withdrawal[] {
+  return withdrawalsIn(versions, world).filter(({ version }) => !reinstates.includes(version.version));
 }
 
 /** Puts the publish aside; `onCheckStep` returns its request when the check is over. */
@@ -97,7 +97,7 @@ export function startWithdrawnCheck(
   const versions = versionsToCheck(room, tree, request, ctx.world);
   const suspect = firstRepeat(versions, ctx.world);
   const halted = haltedFor(room, tree, request, ctx.world);
-  const left = [...barredIn(versions, request), ...(halted === null ? [] : [halted])];
+  const left = [...barredIn(versions, request, ctx.world), ...(halted === null ? [] : [halted])];
   const at = momentOf(room, request, ctx.world);
   const check = { request, tree, at, left, halted, policies: [], unread: [], read: [], found: null };
   room.withdrawnChecks.set(call, check);
@@ -189,7 +189,11 @@ function compareNext(
     if (page.bytes === null && !isBase) return goOn(call, check, ctx);
     check.policies.push(page.bytes ?? emptyPolicy());
   } else {
-    const withdrawals = barredIn(withJournaled(recentVersions(room, ctx.world), page, ctx.world), check.request);
+    const withdrawals = barredIn(
+      withJournaled(recentVersions(room, ctx.world), page, ctx.world),
+      check.request,
+      ctx.world,
+    );
     check.left = check.halted === null ? withdrawals : [...withdrawals, check.halted];
   }
   if (check.policies.length < 2 || check.unread.length > 0) return loadNext(call, check, ctx);

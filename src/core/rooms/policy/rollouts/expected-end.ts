@@ -53,7 +53,18 @@ function awaitedIn({ machines, off, paused = 0 }: WaveStatus): number {
 
 function isMoving(brief: RolloutBrief): boolean {
   const { halts, heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, blockedOn, fetchingOn, overdue, pause } = brief;
-  const obstacles = [halts, heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, blockedOn, fetchingOn, overdue];
+  const obstacles = [
+    halts,
+    heldBy,
+    unfitCanaries,
+    frozenBy,
+    frozenOn,
+    ignoredOn,
+    blockedOn,
+    fetchingOn,
+    overdue,
+    brief.disputedOn,
+  ];
   // Hurt machines bake like any others, so that pause has a known length.
   return (pause === undefined || pause.why === "hurt") && obstacles.every((list = []) => list.length === 0);
 }

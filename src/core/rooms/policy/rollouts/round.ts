@@ -169,6 +169,7 @@ function mayClose(scene: Scene, wave: number, tally: Tally): boolean {
   return (
     tally.due[wave]?.length === 0 &&
     !tally.frozen.has(wave) &&
+    !tally.disputed.has(wave) &&
     tally.hurt.length === 0 &&
     !isPausing(scene) &&
     lowestWave(tally.baking) > wave &&

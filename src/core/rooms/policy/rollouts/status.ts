@@ -70,6 +70,7 @@ export function briefOf(scene: Scene): RolloutBrief {
   );
   const ignoring = others.filter((bolt) => takesPart(scene, bolt) && progressOf(scene, bolt)?.ignoresOrder === true);
   const baseLack = world.baseLack();
+  const disputing = world.keptRivals().bolts.filter((bolt) => holding.includes(bolt));
   return {
     version: rollout.version.version,
     base: rollout.baseVersion === 0 ? null : rollout.baseVersion,
@@ -87,6 +88,7 @@ export function briefOf(scene: Scene): RolloutBrief {
     ...(world.isCutOff() && { isCutOff: true }),
     unfitCanaries: unfit.map(({ hostname }) => hostname),
     ...holdingFreezes(scene, current),
+    ...(disputing.length > 0 && { disputedOn: namesOf(disputing, world).slice(0, namedMax) }),
     ...(ignoring.length > 0 && { ignoredOn: namesOf(ignoring, world).slice(0, namedMax) }),
     ...(blocked.length > 0 && { blockedOn: namesOf(blocked, world).slice(0, namedMax) }),
     ...(fetching.length > 0 &&

@@ -52,6 +52,8 @@ export interface Tally {
   readonly newcomers: EnvoyId[];
   /** The waves in which it is the turn of an online machine under a freeze that came after the publish. */
   readonly frozen: Set<number>;
+  /** Those in which it is the turn of an online machine that keeps a rival of the candidate. */
+  readonly disputed: Set<number>;
   /** The machines that have left this bolt, and that it still answers for. */
   readonly asked: EnvoyId[];
   /** The waiters, without those that ran the candidate before a hold. */
@@ -75,6 +77,7 @@ export function tallyOf(scene: Scene): Tally {
     overdue: [],
     due: rollout.plan.waves.map(() => []),
     frozen: new Set(),
+    disputed: new Set(),
     asked: [],
     keeping: 0,
   };
@@ -160,6 +163,7 @@ function countWaiter(scene: Scene, envoy: EnvoyId, waiter: Waiter, pauses: Pause
   if (isOffline) counts.off++;
   else if (isPaused) counts.paused = (counts.paused ?? 0) + 1;
   else if (isNewcomer) tally.newcomers.push(envoy);
+  else if (scene.world.keepsRival(envoy)) tally.disputed.add(turnOf(scene, hostname, wave));
   else tally.due[turnOf(scene, hostname, wave)]?.push(envoy);
   if (holdsWave && isPaused) tally.frozen.add(turnOf(scene, hostname, wave));
   if (rollout.isCanary(hostname)) tally.canaries.set(hostname, holdsWave ? "waiting" : "unfit");

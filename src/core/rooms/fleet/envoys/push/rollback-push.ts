@@ -57,7 +57,9 @@ export class RollbackPush {
       const entry = served.get(envoy);
       if (entry === undefined || entry.isOffline) continue;
       const fingerprint = policy?.fingerprintFor(entry.hostname);
-      if (this.#replaced.every((one) => one.fingerprintFor(entry.hostname) === fingerprint)) continue;
+      // A machine that keeps a rival has none of the catalogs that this bolt has served.
+      const had = [entry.health.fingerprint, ...this.#replaced.map((one) => one.fingerprintFor(entry.hostname))];
+      if (had.every((one) => one === fingerprint)) continue;
       ctx.push(envoy, timeout, null);
       pushed++;
     }

@@ -193,7 +193,7 @@ test("PO-102 the check names the live version and its rival, unless the bolt doe
   const { east, west } = apart();
   east.receiveRows(west.rows());
   expect(warningsAt(east)).toEqual([
-    "policy conflict: version 3 of east is live, but was published without knowledge of version 1 of west, whose changes it may lack",
+    'policy conflict: version 3 of east ("three") is live, but was published without knowledge of version 1 of west ("own"), whose changes it may lack',
   ]);
   const choosy = apart({ policyAccept: [] });
   choosy.west.receiveRows(choosy.east.rows());
