@@ -72,7 +72,7 @@ export class Exercise {
     return event;
   }
 
-  /** Plays a step that has to succeed. Returns its last answer. An activation is repeated, as by vigocli. */
+  /** Plays a step that has to succeed. Returns its last answer. An activation, and a removal during a move, are repeated. */
   order(input: Extract<EventInput, { do: string }>, retries = 10): AdminAnswer | null {
     const { answers, model } = this.run;
     const id = `exercise-${model.history.events.length}`;
@@ -80,7 +80,7 @@ export class Exercise {
     const answer = model.history.requests.at(-1)?.answer ?? null;
     if (this.run.unconfirmed.has(id) && this.isWhole()) throw new ExerciseFailed(`${input.do} misses a bolt`);
     if ("do" in step && answers.get(id) === successOf(step)) return answer;
-    if (input.do === "drain-order" && answers.get(id) === "BOLT_CUT_OFF" && retries > 0) {
+    if (["drain-order BOLT_CUT_OFF", "take-out BUSY"].includes(`${input.do} ${answers.get(id)}`) && retries > 0) {
       this.wait(secondUs);
       return this.order(input, retries - 1);
     }

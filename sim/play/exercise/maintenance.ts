@@ -13,7 +13,10 @@ export function drain(exercise: Exercise): void {
 
 /** A bolt is switched off as soon as it is drained. The steps up to `back` have to go as if it were there. */
 export function away(exercise: Exercise): void {
-  const { members } = exercise.spanner;
+  const { spanner } = exercise;
+  const { members } = spanner;
+  // After a clock was set back, a machine that is off may seem to be from before all other bolts, and is waited for.
+  if (spanner.absentMachines().length > 0 && spanner.scene.struck.excuses("set clock", members)) return;
   const holdsUpWrites = ({ id }: SimProcess): boolean =>
     members.some((one) => (one.config.peers ?? noPeers).sync === "one" && one.status()?.standbys?.[one.id] === id);
   const server =

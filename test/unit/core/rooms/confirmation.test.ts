@@ -219,6 +219,7 @@ test("BO-102 a rollback names each bolt that lacks it with its machines, and wai
 test("BO-105 a publish waits three seconds for the rows of a silent bolt, and is confirmed without them", () => {
   const { harness, own } = linked("abc");
   hang(harness, "c");
-  const { lacking, ms } = order(harness, own, publishing(own));
+  const policy = encodePolicy({ lines: [], crates: [], sources: [] });
+  const { lacking, ms } = order(harness, own, { ...publishing(own), policy });
   expect([lacking, Math.floor(ms / 1_000)]).toEqual([[], 3]);
 });

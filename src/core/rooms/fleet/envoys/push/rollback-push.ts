@@ -58,8 +58,8 @@ export class RollbackPush {
       if (entry === undefined || entry.isOffline) continue;
       const fingerprint = policy?.fingerprintFor(entry.hostname);
       // A machine that keeps a rival has none of the catalogs that this bolt has served.
-      const had = [entry.health.fingerprint, ...this.#replaced.map((one) => one.fingerprintFor(entry.hostname))];
-      if (had.every((one) => one === fingerprint)) continue;
+      const hasRunOther = entry.health.lastNumber > 0 && entry.health.fingerprint !== fingerprint;
+      if (!hasRunOther && this.#replaced.every((one) => one.fingerprintFor(entry.hostname) === fingerprint)) continue;
       ctx.push(envoy, timeout, null);
       pushed++;
     }

@@ -146,7 +146,7 @@ test("PO-27 what was published elsewhere is undone only by force, also after a r
   spanner.bolt.restart();
   expect(publish("c")).toBe("published");
   spanner.hear(policySaying("theirs, from the other side of a split"));
-  expect(publish("d")).toBe("STACKS_BEHIND");
+  expect(publish("d")).toBe("POLICY_CONFLICT");
   expect(savedBase({ ...spanner.bolt.disk.saved(), settings: new Map() })).toBeNull();
 });
 

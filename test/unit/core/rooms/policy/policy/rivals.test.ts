@@ -10,6 +10,7 @@ import type { HarnessBolt } from "../../../../../support/harness-bolt.ts";
 import { Harness } from "../../../../../support/harness.ts";
 import { envoyOf } from "../../../../../support/toy-signatures.ts";
 
+const software = { version: "0.8.0", level: 6 };
 const file = testFile("page", 100);
 
 /** `west` and `east` are the contents of a file in the crate of that name. `hasFile` adds a source file. */
@@ -35,14 +36,14 @@ function healed(hasFile = false) {
   const [west, east] = harness.boot(["west", "east"], { staleAfterUs: ofMs(1_000) });
   harness.link();
   harness.run(3_000);
-  west.execute(publishing("old", "old"));
+  east.execute(publishing("old", "old"));
   harness.run(1_000);
   harness.setLink(west, east, false);
   west.disk.files.stacks.set(file.source.path, file.bytes);
   west.execute(publishing("fix", "old", { hasFile }));
   for (const says of ["one", "two"]) east.execute(publishing("old", says));
-  const reply = checkIn(west, "web", { mark: "" });
-  const shown = { fingerprint: reply.catalog.fingerprint, mark: reply.mark };
+  const reply = checkIn(west, "web", { mark: "", software });
+  const shown = { fingerprint: reply.catalog.fingerprint, mark: reply.mark, software };
   harness.link();
   harness.gossip();
   harness.run(10_000);
@@ -90,7 +91,7 @@ test("PO-151 the removal of its bolt settles a rival", () => {
   for (const says of ["one", "two", "three"]) west.execute(publishing(says, "old"));
   west.receiveRows(east.rows());
   expect(west.status().rivals?.isUndecided).toBe(true);
-  expect(west.execute({ type: "remove", bolt: "east", cut: null, dryRun: false }).type).toBe("removed");
+  expect(west.execute({ type: "remove", bolt: "east", cut: null, recovery: null, dryRun: false }).type).toBe("removed");
   expect(west.status().rivals).toMatchObject({ count: 1 });
   expect(west.status().rivals?.isUndecided).toBeUndefined();
 });
