@@ -6,6 +6,7 @@ export const catchingScenarios = [
   ["rebalance-gives-up-on-refusal", "fleet/rebalance-target-away", "P2"],
   ["refused-move-never-tried-again", "fleet/rebalance-target-away", "P2"],
   ["guard-blames-old-sickness", "rollouts/guard-sick-before", "R4"],
+  ["heal-replaces-a-rival", "policy/rivals/a-heal-undoes-no-rollback", "P2"],
   ["bake-of-wave-ignored", "rollouts/own-bake", "R1"],
   ["audit-misses-freezes-by-pattern", "freezes/short-beside-long", "P9"],
   ["pause-outlasts-its-end", "freezes/short-beside-long", "P2"],
