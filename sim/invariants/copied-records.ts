@@ -11,6 +11,7 @@ import { isLost } from "../../src/core/roster/view.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { Stage } from "./oracle.ts";
+import { vacantAt } from "../world/confirmations.ts";
 
 type Records = readonly { readonly record: EnvoyRecord }[];
 
@@ -58,7 +59,7 @@ export class CopiedRecords {
     }
   }
 
-  /** Whether a third bolt newly adopts an envoy of the primary, whose standby it does not take for lost. */
+  /** Whether a third bolt newly adopts an envoy of the primary, whose standby it takes neither for lost nor for vacant. */
   #passesOverStandby(by: SimProcess, { envoy, state }: EnvoyRecord): boolean {
     if (state.type !== "granted" || state.how !== "adopted" || state.base?.owner !== this.#primary.id) return false;
     const bolt = by.bolt();
@@ -66,7 +67,8 @@ export class CopiedRecords {
     const { id: standby } = this.#standby;
     if (by.id === standby || view?.standbys.get(this.#primary.id) !== standby || isLost(view, standby)) return false;
     const before = bolt?.ledger.get(envoy)?.record.state;
-    return before?.type !== "granted" || comparePlacements(before.placement, state.placement) !== 0;
+    const isNew = before?.type !== "granted" || comparePlacements(before.placement, state.placement) !== 0;
+    return isNew && !vacantAt(by).includes(standby);
   }
 
   /**
