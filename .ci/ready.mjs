@@ -17,7 +17,7 @@ export const root = dirname(import.meta.dirname);
 
 const sourceFolders = ["src", "sim", "transports"];
 /** What can be started, with the parts of src/packaging/bundle that it needs. */
-const targets = {
+export const targets = {
   // A server hands out the agent, and its trial starts vigocli too.
   vigosrv: ["server", "database", "pages", "agent", "cli"],
   vigo: ["agent"],
@@ -25,6 +25,7 @@ const targets = {
   vigolicense: ["server"],
   vigosim: ["simulator", "viewer", "plots"],
   compare: ["simulator", "testbed"],
+  netns: ["switch"],
   playground: ["simulator", "playground"],
   library: ["library", "declarations", "viewer"],
   manual: ["manual"],

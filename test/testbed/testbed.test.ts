@@ -61,17 +61,17 @@ test("the figures of real servers stand beside the simulated ones", async () => 
   });
 });
 
-/** The vigosim of a copy of all built programs, in which one text is replaced in these parts of the build. */
-function withBug(text: RegExp, replacement: string, parts = ["server", "simulator"]): string {
+/** The vigosim of a copy of all built programs, in which one text is replaced wherever it is. */
+function withBug(text: RegExp, replacement: string): string {
   const built = dirname(dirname(programs.vigosim));
   const copy = tempFolder();
   cpSync(built, join(copy, "run"), { recursive: true });
   for (const name of ["node_modules", "package.json"]) symlinkSync(join(built, "..", "..", name), join(copy, name));
   const shared = join(copy, "run", "shared");
-  const names = readdirSync(shared).filter((name) => text.test(readFileSync(join(shared, name), "utf8")));
-  expect(names.map((name) => name.split("-")[0]).sort()).toEqual(parts);
-  for (const file of names.map((name) => join(shared, name)))
-    writeFileSync(file, readFileSync(file, "utf8").replace(text, replacement));
+  const files = [join(copy, "run", "sim", "program.cjs"), ...readdirSync(shared).map((name) => join(shared, name))];
+  const changed = files.filter((file) => text.test(readFileSync(file, "utf8")));
+  expect(changed.join()).toContain("server-");
+  for (const file of changed) writeFileSync(file, readFileSync(file, "utf8").replace(text, replacement));
   return join(copy, "run", "sim", "main.js");
 }
 

@@ -58,7 +58,12 @@ export class Halts implements RolloutJudge {
     const isHeld =
       brief !== undefined &&
       (brief.heldBy.length + brief.unfitCanaries.length > 0 ||
-        (brief.frozenBy ?? brief.frozenOn ?? brief.ignoredOn ?? brief.blockedOn ?? brief.overdue) !== undefined);
+        (brief.frozenBy ??
+          brief.frozenOn ??
+          brief.ignoredOn ??
+          brief.blockedOn ??
+          brief.disputedOn ??
+          brief.overdue) !== undefined);
     if (isShown !== halts.length > 0 && !(isShown && isHeld))
       this.#scene.fail("P10", server, `has ${halts.length} halts, and the check rollout is ${isShown ? "not " : ""}ok`);
   }

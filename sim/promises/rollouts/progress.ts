@@ -45,6 +45,7 @@ export class Progress implements RolloutJudge {
       ignoredOn,
       blockedOn,
       fetchingOn,
+      brief.disputedOn,
       brief.pause?.why,
     ].join(" ");
     const standing = this.#standing.get(server);
@@ -80,6 +81,7 @@ export class Progress implements RolloutJudge {
       ignoredOn = [],
       blockedOn = [],
       fetchingOn = [],
+      disputedOn = [],
       overdue = [],
     } = brief;
     const lapsed = halts.find(
@@ -93,6 +95,12 @@ export class Progress implements RolloutJudge {
     const thawed = bolts.find(({ id, name }) => {
       const status = frozenOn.includes(name) ? this.#environment.fellowOf(server, id)?.status : undefined;
       return status !== undefined && status.rollout?.frozenBy === undefined;
+    });
+    const agreeing = bolts.find(({ id, name }) => {
+      const named = id === server.id ? server : this.#environment.fellowOf(server, id)?.peer;
+      return (
+        named !== undefined && disputedOn.includes(name) && named.status()?.rivals?.keptAt?.includes(name) !== true
+      );
     });
     const obeying = bolts.find(({ id, name }) => {
       const fellow = ignoredOn.includes(name) ? this.#environment.fellowOf(server, id) : null;
@@ -133,12 +141,14 @@ export class Progress implements RolloutJudge {
     } else if (fit !== undefined) fail("R3", ` for the canary ${fit}, which is well`);
     else if (prompt !== undefined) fail("R3", ` for the run of ${prompt}, which has ended`);
     else if (thawed !== undefined) fail("R2", ` for a freeze on ${thawed.name}, which shows none`);
+    else if (agreeing !== undefined) fail("R2", ` for a rival at ${agreeing.name}, whose machines keep none`);
     else if (sound !== undefined) fail("R2", ` for a trouble of ${sound.name}, whose checks show none`);
     else if (supplied !== undefined) fail("R2", ` for files at ${supplied.name}, where none are on their way`);
     else if (obeying !== undefined) fail("R2", ` for an order that ${obeying.name} does not ignore`);
     else if (
       state === "running" &&
-      [heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, blockedOn, fetchingOn, overdue].flat().length === 0
+      [heldBy, unfitCanaries, frozenBy, frozenOn, ignoredOn, blockedOn, fetchingOn, disputedOn, overdue].flat()
+        .length === 0
     )
       fail("R2", ", and nothing holds it");
   }
