@@ -1,7 +1,7 @@
 /** Finds what has to be hidden when an answer quotes from policies: the values of secrets, and private keys. */
 import { hasSecrets } from "./codec.ts";
 import { namesIn, namesUsedBy, unescapeBraces } from "./fill.ts";
-import type { Policy } from "./policy.ts";
+import type { Crate, Policy } from "./policy.ts";
 import { hidePrivateKeys, namesOfKeysIn } from "./private-keys.ts";
 import { maskOf, secretsOf } from "./secrets.ts";
 
@@ -22,10 +22,7 @@ export function secrecyOf(policies: readonly Policy[]): Secrecy {
   for (const { lines, crates } of policies.filter(hasSecrets)) {
     const resources = crates.flatMap((crate) => crate.resources);
     const expansions = crates.flatMap(({ expansion }) => expansion ?? []);
-    const marked = new Set([
-      ...resources.flatMap(secretsOf).flatMap(namesIn),
-      ...expansions.flatMap((one) => one.secrets),
-    ]);
+    const marked = new Set(crates.flatMap(markedIn));
     const used = new Set([...namesUsedBy(resources), ...expansions.flatMap((one) => one.variables)]);
     for (const [name, value] of [...lines, ...crates].flatMap(({ variables }) => variables)) {
       if (marked.has(name)) values.push(value);
@@ -38,6 +35,11 @@ export function secrecyOf(policies: readonly Policy[]): Secrecy {
   }
   const hideValues = maskOf(values);
   return { isSecret: (name) => names.has(name), mask: (text) => hideValues(hidePrivateKeys(text)) };
+}
+
+/** The names of the secrets that a crate uses. */
+export function markedIn({ resources, expansion }: Crate): string[] {
+  return [...resources.flatMap(secretsOf).flatMap(namesIn), ...(expansion?.secrets ?? [])];
 }
 
 /** The name of a change to a `line` resource: its crate and its file, and then its text. */

@@ -215,6 +215,11 @@ export const policyErrors = {
     "A file in stacks/ changed while it was published.",
     "publish again when it is complete",
   ],
+  CHANGE_UNDONE: [
+    "conflict",
+    "The publish would give a secret a former value, or undo a version that has no git commit.",
+    "bring the folder up to date, or add --despite CHANGE_UNDONE",
+  ],
   COMMIT_DIVERGED: [
     "conflict",
     "The checkout lacks the commit of the live version.",

@@ -399,7 +399,9 @@ export const gitInputs = {
     .int()
     .nonnegative()
     .optional()
-    .describe("Refuse with VERSION_OVERTAKEN unless this version is live; 0 stands for none."),
+    .describe(
+      "Refuse with VERSION_OVERTAKEN unless this version is live; 0 stands for none. Like `commit`, it marks a checkout, which must undo no version without a commit.",
+    ),
   again: z.boolean().optional().describe("Make a new version even if the same policy is live."),
   reinstates: z
     .array(z.int().positive())

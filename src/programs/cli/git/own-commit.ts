@@ -32,26 +32,36 @@ export async function publishedCheckout(session: Session, { stacks }: PublishOpt
 export async function withCommit(session: Session, typed: PublishOptions): Promise<PublishOptions> {
   const found = await publishedCheckout(session, typed);
   const head = found instanceof Checkout ? found : found.head;
-  const options = head === undefined || typed.force === true ? typed : await afterLiveCommit(session, typed, head);
+  const isRecorded = found instanceof Checkout && hasRoomForCommit(typed.message, found.commit);
+  const options =
+    head === undefined || typed.force === true ? typed : await afterLiveCommit(session, typed, head, isRecorded);
   const without = (why: string): PublishOptions => {
     if (session.isTable) session.note(`No git commit is recorded for this folder: ${why}.`);
     return options;
   };
   if (!(found instanceof Checkout)) return found.isInGit ? without(found.why) : options;
   await noteRiders(session, options, found);
-  if (!hasRoomForCommit(options.message, found.commit)) return without("the message leaves no room for it");
+  if (!isRecorded) return without("the message leaves no room for it");
   return { ...options, git: { ...options.git, commit: found.commit } };
 }
 
-/** The options name the version that was compared with, so that the server refuses the publish if another one has come. */
-async function afterLiveCommit(session: Session, options: PublishOptions, head: Checkout): Promise<PublishOptions> {
+/**
+ * The options name the version that was compared with, so that the server refuses the publish if another one has come. A dry
+ * run does so only if no commit `isRecorded`, since nothing else then tells the server that the folder is a checkout.
+ */
+async function afterLiveCommit(
+  session: Session,
+  options: PublishOptions,
+  head: Checkout,
+  isRecorded: boolean,
+): Promise<PublishOptions> {
   const history = commitHistory(await askVersions(session));
   const diverged = history.newest === undefined ? null : await whyDiverged(head, history.newest, false);
   if (diverged !== null && !waives(options, diverged.code)) {
     if (!options.dryRun) throw new Refused(diverged);
     session.note(`Warning: ${wouldBeRefused(diverged)}`);
   }
-  return options.dryRun ? options : { ...options, git: { afterVersion: liveNumber(history) } };
+  return options.dryRun && isRecorded ? options : { ...options, git: { afterVersion: liveNumber(history) } };
 }
 
 /** The server names the unfinished versions. Only git knows the earlier commits that have no version of their own. */

@@ -17,10 +17,12 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
+import { lastRelease } from "../../../core/kernel/oldest-peer.ts";
 import { sanitizeForTerminal } from "../../../core/kernel/text.ts";
-import type { Override, Overriding } from "../../../core/protocol/overrides.ts";
+import { earlierOverrides, type Override, type Overriding } from "../../../core/protocol/overrides.ts";
 import { stacksBehind } from "../../../core/protocol/policy.ts";
 import { asMutation, showOutcome, wideOnly, type DryRunFields, type MutationOptions } from "../actions.ts";
+import { askStatus } from "../members/status.ts";
 import { showMachine } from "./machine-dry-run.ts";
 import { diffText } from "./policy-diff.ts";
 import type { Answer, Session } from "../session.ts";
@@ -61,9 +63,12 @@ export async function deliveryOf(
   session: Session,
   { staged, now, despite }: PublishOptions,
 ): Promise<Pick<VerbInput<"config-publish">, "staging" | "despite">> {
+  const earlier = despite?.filter((code) => earlierOverrides.includes(code));
+  const isOld = earlier?.length !== despite?.length && (await askStatus(session)).version?.startsWith(lastRelease);
+  const known = isOld === true ? earlier : despite;
   return {
     ...(staged === true ? { staging: "staged" } : now === true ? { staging: "now" } : {}),
-    ...(despite && { despite: [...despite] }),
+    ...(known && { despite: [...known] }),
   };
 }
 
@@ -155,7 +160,10 @@ export async function showDryRun(
   const warning = elsewhere === null ? [] : [[needs, stacksBehind(elsewhere).message] as const];
   const returning = [...(elsewhere?.withdrew?.changes ?? []), ...(elsewhere?.halted?.changes ?? [])];
   const listed = returning.map((name) => ["still in stacks/", name] as const);
-  const refused = refusal === undefined ? [] : [["warning", wouldBeRefused(refusal)] as const];
+  const refused =
+    refusal === undefined
+      ? []
+      : [wouldBeRefused(refusal), ...(refusal.details ?? [])].map((text) => ["warning", text] as const);
   showPublished(session, { ...planned, dryRun: true }, [...facts, ...warning, ...listed, ...refused]);
   return null;
 }

@@ -4,7 +4,9 @@ import { dirname, join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { sha256Hex } from "../../../../src/core/kernel/digest.ts";
+import { lastRelease } from "../../../../src/core/kernel/oldest-peer.ts";
 import { done } from "../../../../src/core/kernel/refusal.ts";
+import { softwareVersion } from "../../../../src/core/kernel/software-version.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import { changingMachines } from "../../../../src/core/policy/change-groups.ts";
 import { encodePolicy } from "../../../../src/core/policy/codec.ts";
@@ -14,6 +16,7 @@ import { notationName } from "../../../../src/core/policy/variable-value.ts";
 import { verbs } from "../../../../src/programs/admin-api/verbs.ts";
 import { readOwnStacks } from "../../../../src/programs/cli/authors/live.ts";
 import { sendFiles } from "../../../../src/programs/cli/policy/folder-publish.ts";
+import { deliveryOf } from "../../../../src/programs/cli/policy/publish-output.ts";
 import type { Session } from "../../../../src/programs/cli/session.ts";
 import { checkIn } from "../../../support/harness-agents.ts";
 import { HarnessApi } from "../../../support/harness-api.ts";
@@ -66,6 +69,15 @@ test.each(["standalone", "spanner"])(
     expect(log.out).toContain('"policy": "(secret)"');
   },
 );
+
+test.each([
+  [`${lastRelease}+1`, ["BOLT_CUT_OFF"]],
+  [softwareVersion, ["CHANGE_UNDONE", "BOLT_CUT_OFF"]],
+])("a server of %s is sent only the overrides that it knows", async (version, despite) => {
+  const session = { ask: async () => ({ status: { version } }) } as unknown as Session;
+  const options = { message: "", key: [], dryRun: false, despite: ["CHANGE_UNDONE", "BOLT_CUT_OFF"] } as const;
+  expect(await deliveryOf(session, options)).toEqual({ despite });
+});
 
 const web = (port: number, password: string, db: string, first = ""): string =>
   folderWith({

@@ -212,6 +212,19 @@ test("PO-120 a plain publish from a checkout that lacks the live commit is refus
   expect(await site.publish(old, "--despite COMMIT_DIVERGED")).toMatch(/^6 .*ROLLOUT_UNDECIDED/su);
 });
 
+test("PO-125 neither a job nor a checkout with edits undoes a fix that was published before its commit", async () => {
+  const site = await Site.running();
+  const fixer = site.main.clone();
+  fixer.write(crate("web", "fix"));
+  await site.publish(fixer, "--now");
+  const refused = /^6 .*CHANGE_UNDONE.*version 3/su;
+  expect(await site.publish(site.main)).toMatch(refused);
+  site.main.write(crate("db", "d2"));
+  expect(await site.publish(site.main, "--now")).toMatch(refused);
+  expect(await site.publish(site.main, "--dry-run")).toMatch(/^0 .*with CHANGE_UNDONE.*back: crate web: file \/web/su);
+  expect(await site.publish(site.main.commit({}), "--queue --despite CHANGE_UNDONE")).toMatch(/^0 /u);
+});
+
 test("PO-120 a plain publish undoes no commit that comes after it has looked", async () => {
   const site = await Site.running();
   const late = site.main.clone().commit(crate("db", "d2"));

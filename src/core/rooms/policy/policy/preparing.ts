@@ -8,6 +8,7 @@ import type { Sliced } from "../../../kernel/slices.ts";
 import { decodeInSlices, encodeInSlices, signingIn, unsigned, withPlan } from "../../../policy/codec.ts";
 import { allChangesInSlices } from "../../../policy/difference.ts";
 import { editionsInSlices } from "../../../policy/edition-change.ts";
+import { newSecrets } from "../../../policy/former-secrets.ts";
 import { mayLeaveInSlices } from "../../../policy/leaving.ts";
 import { policyDigest } from "../../../policy/live.ts";
 import type { Policy } from "../../../policy/policy.ts";
@@ -46,6 +47,7 @@ export function* prepareLarge(cache: PolicyCache, request: PublishRequest, serve
 function* compareWithServed(policy: Policy, { policy: live, rollout }: Served): Sliced<void> {
   for (const one of live === null ? [] : [live.policy, policy]) yield* editionsInSlices(null, one);
   if (live !== null) yield* mayLeaveInSlices(live.policy, policy);
+  yield* newSecrets(live?.policy ?? null, policy);
   const base = rollout === null ? live : rollout.base;
   if (base !== null && policy.plan !== undefined) yield* allChangesInSlices(base.policy, policy);
 }

@@ -113,7 +113,7 @@ export interface PublishRequest extends PublishOptions {
   /** Set once other bolts were asked whether they take part in its rollout: those that do. */
   readonly takers?: readonly BoltId[];
   /** Set once the policy was compared with the withdrawn versions. */
-  readonly checked?: Pick<WithdrawnCheck, "at" | "found">;
+  readonly checked?: Pick<WithdrawnCheck, "at" | "found" | "undone">;
   /** Set once the report of a large publish was made. `at` is its moment (report.ts). */
   readonly reported?: { readonly at: string; readonly report: Packed<PublishReport> };
 }
@@ -132,14 +132,29 @@ export interface HaltedVersion {
   readonly victims: readonly Hostname[];
 }
 
-/** A publish that is being compared with the withdrawn versions, and with a halted one. */
+/** A version, and the next one that stands. A publish must not take the secrets of that back (going-back.ts). */
+export interface Succession {
+  readonly version: PolicyVersion;
+  readonly successor: PolicyVersion;
+  /** Nor any other change of it. */
+  readonly isUncommitted: boolean;
+}
+
+/** The names of what a publish would take back of the version with this number. */
+export interface Undone {
+  readonly version: number;
+  readonly secrets: readonly string[];
+  readonly changes: readonly string[];
+}
+
+/** A publish that is being compared with the withdrawn versions, a halted one, and those that it must not undo. */
 export interface WithdrawnCheck {
   readonly request: PublishRequest;
   readonly tree: string;
   /** Identifies the newest version and the served one. The result is void once either has changed. */
   readonly at: string;
   /** The withdrawals still to be compared with; the last one is next. */
-  left: (Withdrawal | HaltedVersion)[];
+  left: (Withdrawal | HaltedVersion | Succession)[];
   readonly halted: HaltedVersion | null;
   /** The bytes loaded so far for the next withdrawal: first of its rollback, then of its withdrawn version. */
   policies: Uint8Array[];
@@ -147,12 +162,14 @@ export interface WithdrawnCheck {
   unread: FileSource[];
   read: { readonly digest: string; readonly bytes: Uint8Array }[];
   found: Elsewhere | null;
+  readonly undone: Undone[];
 }
 
 /** The result of comparing a publish with one withdrawal: the files to read first, or else the changes that return. */
 export interface Returning {
   readonly unread: FileSource[];
   readonly changes: readonly string[];
+  readonly secrets?: readonly string[];
 }
 
 /** The machines that other bolts have named. */

@@ -11,6 +11,8 @@
  * that rolled back is asked for the operator's name. The publish then resumes with that finding, or with none.
  *
  * A halted version is compared in the same way, and first, with its base in the place of the rollback (halted.ts).
+ * Last come the versions that the publish must not undo (going-back.ts). Each is in the place of a rollback that has
+ * withdrawn the version before it, and all that returns of these is collected.
  */
 import { required } from "../../../kernel/assert.ts";
 import { Malformed } from "../../../kernel/bytes.ts";
@@ -18,6 +20,8 @@ import { ofMs } from "../../../kernel/time.ts";
 import { atOnce, followedBy, type Sliced } from "../../../kernel/slices.ts";
 import { packed, unpacked } from "../../../kernel/packed.ts";
 import { decodeInSlices, encodePolicy } from "../../../policy/codec.ts";
+import { originOfSecret } from "../../../policy/crate-notes.ts";
+import { formerSecrets, mayHaveSecrets, newSecrets } from "../../../policy/former-secrets.ts";
 import { policyLimits, type Policy } from "../../../policy/policy.ts";
 import { lazyMaskOf, shownName } from "../../../policy/secrecy.ts";
 import { filesToCompare, returningChanges } from "../../../policy/returning.ts";
@@ -30,6 +34,7 @@ import type { Elsewhere } from "../../../protocol/policy.ts";
 import type { CallId, World } from "../../context.ts";
 import type { PolicyWorld } from "../world.ts";
 import { keyOf } from "../rollout-acts.ts";
+import { namedMax, settledPolicy, successionsFor } from "./going-back.ts";
 import { haltedFor, haltsMoment } from "./halted.ts";
 import { keptPolicies, type PolicyVersion } from "./history.ts";
 import { isLargeWithServed } from "./large.ts";
@@ -37,18 +42,18 @@ import type { PolicyCache } from "./policy-cache.ts";
 import { recentVersions, targetOf, withdrawalsIn } from "./rollbacks.ts";
 import { elsewhereOf } from "./stacks-base.ts";
 import type {
+  HaltedVersion,
   PolicyContext,
   PolicyContinuation,
   PolicyRoom,
   PublishRequest,
   Returning,
+  Undone,
   Withdrawal,
   WithdrawnCheck,
 } from "./state.ts";
 
 const nameTimeout = ofMs(2_000);
-/** The most changes that a refusal names. */
-const namedMax = 20;
 
 /** The load, reply or result that a check has waited for; null when a bolt has not replied. */
 export type CheckInput = LoadPage | PeerReply | FileOutcome | Extract<PolicyContinuation, { type: "returning" }> | null;
@@ -67,7 +72,8 @@ export function needsWithdrawnCheck(
   const isNeeded =
     firstRepeat(versions, world) !== undefined ||
     barredIn(versions, request).length > 0 ||
-    haltedFor(room, tree, request, world) !== null;
+    haltedFor(room, tree, request, world) !== null ||
+    successionsFor(room, tree, request, world).length > 0;
   return isNeeded && request.checked?.at !== momentOf(room, request, world);
 }
 
@@ -97,9 +103,10 @@ export function startWithdrawnCheck(
   const versions = versionsToCheck(room, tree, request, ctx.world);
   const suspect = firstRepeat(versions, ctx.world);
   const halted = haltedFor(room, tree, request, ctx.world);
-  const left = [...barredIn(versions, request), ...(halted === null ? [] : [halted])];
+  const successions = successionsFor(room, tree, request, ctx.world);
+  const left = [...successions, ...barredIn(versions, request), ...(halted === null ? [] : [halted])];
   const at = momentOf(room, request, ctx.world);
-  const check = { request, tree, at, left, halted, policies: [], unread: [], read: [], found: null };
+  const check = { request, tree, at, left, halted, policies: [], unread: [], read: [], found: null, undone: [] };
   room.withdrawnChecks.set(call, check);
   if (suspect === undefined) loadNext(call, check, ctx);
   else ctx.load(entriesSince(suspect, fieldText("verb", "config-rollback")), { type: "withdrawn", call });
@@ -114,6 +121,12 @@ function firstRepeat(versions: readonly PolicyVersion[], world: World): PolicyVe
 export function returningOf(room: PolicyRoom, request: PublishRequest, world: PolicyWorld): Elsewhere | null {
   const { checked } = request;
   return checked?.at === momentOf(room, request, world) ? checked.found : null;
+}
+
+/** What this publish would take back although git cannot tell; nothing if another version came after the check. */
+export function undoneOf(room: PolicyRoom, request: PublishRequest, world: PolicyWorld): readonly Undone[] {
+  const { checked } = request;
+  return checked?.at === momentOf(room, request, world) ? checked.undone : [];
 }
 
 /** Identifies the newest version, the served one and its halts. The result of a check holds while all stay the same. */
@@ -159,7 +172,7 @@ export function onCheckStep(
   const progress = check.found === null ? compareNext(room, call, check, page, ctx) : takeName(check, page);
   if (progress === "waiting") return null;
   room.withdrawnChecks.delete(call);
-  return { ...check.request, checked: { at: check.at, found: check.found } };
+  return { ...check.request, checked: { at: check.at, found: check.found, undone: check.undone } };
 }
 
 /** Adds to the finding the name of the operator who ordered the rollback, if the page of the journal has it. */
@@ -185,20 +198,23 @@ function compareNext(
     if (page?.type === "done" && page.bytes !== undefined) check.read.push({ digest: file.digest, bytes: page.bytes });
   } else if (page?.type === "policy") {
     // Without its base, all of a halted version counts as its changes, like a first version.
-    const isBase = check.policies.length === 0 && !("rollback" in (check.left.at(-1) ?? {}));
+    const isBase = check.policies.length === 0 && "base" in (check.left.at(-1) ?? {});
     if (page.bytes === null && !isBase) return goOn(call, check, ctx);
     check.policies.push(page.bytes ?? emptyPolicy());
   } else {
     const withdrawals = barredIn(withJournaled(recentVersions(room, ctx.world), page, ctx.world), check.request);
-    check.left = check.halted === null ? withdrawals : [...withdrawals, check.halted];
+    const successions = check.left.filter((one) => "successor" in one);
+    check.left = [...successions, ...withdrawals, ...(check.halted === null ? [] : [check.halted])];
   }
   if (check.policies.length < 2 || check.unread.length > 0) return loadNext(call, check, ctx);
   const { world } = ctx;
   // Until this bolt serves the rollback, what it serves is the withdrawn version itself.
   const isServed = recentVersions(room, world).at(-1)?.tree === world.policy?.digest;
+  const last = check.left.at(-1) ?? {};
   // A halted version is live too, and yet most machines lack its changes.
-  const live = isServed && "rollback" in (check.left.at(-1) ?? {}) ? world.policy : null;
-  const work = returningIn(check, room.cache, live?.policy ?? null, file !== undefined);
+  const served = isServed && "rollback" in last ? (world.policy?.policy ?? null) : null;
+  const live = "successor" in last ? settledPolicy(room, world) : served;
+  const work = returningIn(check, room.cache, live, file !== undefined);
   if (!isLargeWithServed(world, check.request.bytes, ...check.policies))
     return takeReturning(call, check, atOnce(work), ctx);
   ctx.compute(followedBy(packed(work), (returning) => ({ type: "returning", call, returning }) as const));
@@ -208,18 +224,23 @@ function compareNext(
 function takeReturning(
   call: CallId,
   check: WithdrawnCheck,
-  { unread, changes }: Returning,
+  { unread, changes, secrets = [] }: Returning,
   ctx: PolicyContext,
 ): Progress {
   check.unread = unread;
   if (unread.length > 0) return loadNext(call, check, ctx);
-  return changes.length === 0 ? goOn(call, check, ctx) : askName(call, check, changes, ctx);
+  const last = required(check.left.at(-1), "a publish was compared with no version");
+  if ("successor" in last) check.undone.push({ version: last.successor.version, secrets, changes });
+  else if (changes.length > 0) return askName(call, check, last, changes, ctx);
+  return goOn(call, check, ctx);
 }
 
-/** Goes on to the next withdrawal, because nothing of this one returns or this bolt cannot read it. */
+/** Goes on to the next withdrawal. The version that was loaded last may be the first that this one needs. */
 function goOn(call: CallId, check: WithdrawnCheck, ctx: PolicyContext): Progress {
+  const loaded = check.left.at(-1)?.version.tree;
   check.left.pop();
-  check.policies = [];
+  const next = check.left.at(-1);
+  check.policies = next !== undefined && keptBy(next) === loaded ? check.policies.slice(1) : [];
   check.read = [];
   return loadNext(call, check, ctx);
 }
@@ -237,11 +258,16 @@ function emptyPolicy(): Uint8Array {
   return encodePolicy({ lines: [], crates: [], sources: [] });
 }
 
+/** The digest of the policy that is to stay. */
+function keptBy(one: WithdrawnCheck["left"][number]): string | null {
+  return "base" in one ? one.base : "rollback" in one ? one.rollback.tree : one.successor.tree;
+}
+
 function loadNext(call: CallId, { left, policies, unread }: WithdrawnCheck, ctx: PolicyContext): Progress {
   const next = left.at(-1);
   const file = unread.at(-1);
   if (next === undefined) return "over";
-  const kept = "rollback" in next ? next.rollback.tree : next.base;
+  const kept = keptBy(next);
   if (kept === null && policies.length === 0) policies.push(emptyPolicy());
   const digest = kept !== null && policies.length === 0 ? kept : next.version.tree;
   if (file !== undefined) ctx.file({ type: "read-source", file }, { type: "file", step: "compared", call });
@@ -256,25 +282,41 @@ function* returningIn(
   live: Policy | null,
   hasFiles: boolean,
 ): Sliced<Returning> {
+  const nothing = { unread: [], changes: [] };
+  const last = required(check.left.at(-1), "a publish is compared with no version");
+  const next = yield* cache.readInSlices(check.tree, check.request.bytes);
+  if (next instanceof Malformed) return nothing;
+  const isOnlySecrets = "successor" in last && !last.isUncommitted;
+  const earlier = required(check.policies.at(-1), "a version is compared before it is loaded");
+  if (isOnlySecrets && !(yield* mayHaveSecrets(earlier, yield* newSecrets(live, next)))) return nothing;
   const read: (Policy | Malformed)[] = [];
   for (const bytes of check.policies) read.push(yield* decodeInSlices(bytes));
-  read.push(yield* cache.readInSlices(check.tree, check.request.bytes));
-  const [kept, withdrawn, next] = read.filter((one): one is Policy => !(one instanceof Malformed));
-  if (kept === undefined || withdrawn === undefined || next === undefined) return { unread: [], changes: [] };
-  const victims = "rollback" in (check.left.at(-1) ?? {}) ? undefined : check.halted?.victims;
-  const compared = { kept, withdrawn, next, live, victims };
+  const [kept, withdrawn] = read.filter((one): one is Policy => !(one instanceof Malformed));
+  if (kept === undefined || withdrawn === undefined) return nothing;
+  const compared = { kept, withdrawn, next, live, victims: "victims" in last ? last.victims : undefined };
+  const secrets = "successor" in last ? yield* formerSecrets(compared) : [];
+  if (isOnlySecrets) return { ...nothing, secrets };
   const unread = hasFiles ? [] : filesToCompare(compared);
   if (unread.length > 0) return { unread, changes: [] };
   const files = new Map(check.read.map(({ digest, bytes }) => [digest, bytes]));
-  const changes = yield* returningChanges(compared, files);
+  // A secret is named once, and not among the changes that belong into a commit.
+  const former = new Set(secrets);
+  const isSecret = (change: string): boolean =>
+    former.has(originOfSecret(/: variable (\S+)$/u.exec(change)?.[1] ?? ""));
+  const changes = (yield* returningChanges(compared, files)).filter((change) => !isSecret(change));
   const mask = lazyMaskOf([kept, withdrawn, next, live]);
-  return { unread, changes: changes.map((name, at) => (at < namedMax ? shownName(name, mask) : "")) };
+  return { unread, secrets, changes: changes.map((name, at) => (at < namedMax ? shownName(name, mask) : "")) };
 }
 
 /** Records the returning changes, and asks the journal of the bolt that rolled back who gave the order. */
-function askName(call: CallId, check: WithdrawnCheck, changes: readonly string[], ctx: PolicyContext): Progress {
+function askName(
+  call: CallId,
+  check: WithdrawnCheck,
+  last: Withdrawal | HaltedVersion,
+  changes: readonly string[],
+  ctx: PolicyContext,
+): Progress {
   const { world } = ctx;
-  const last = required(check.left.at(-1), "a change returns without a withdrawal");
   const named = {
     changes: changes.slice(0, namedMax),
     more: Math.max(0, changes.length - namedMax),
