@@ -31,6 +31,8 @@ export interface Recipe {
   readonly without: readonly string[];
   /** Each edition of the crate `assets` has other files. */
   readonly edition: number;
+  /** Is added to the value of the secret. */
+  readonly secret?: string | undefined;
 }
 
 const alone = { dependsOn: [], notify: [] };
@@ -108,7 +110,7 @@ export function filesOfEdition(edition: number): readonly SampleFile[] {
 }
 
 /** Every line also gives the crate that `says` is written in. */
-export function policyOf({ says, lines: given, without, edition }: Recipe, hasService = false): Policy {
+export function policyOf({ says, lines: given, without, edition, secret = "" }: Recipe, hasService = false): Policy {
   const lines = given.map(({ match, crates, port }): PolicyLine => {
     return { match, crates: ["scenario", ...crates], variables: port === undefined ? [] : [["port", `${port}`]] };
   });
@@ -119,7 +121,7 @@ export function policyOf({ says, lines: given, without, edition }: Recipe, hasSe
     const resources = (name === "assets" ? assets(edition) : { ...fixedResources, checks, choices }[name])
       .filter((one) => isKept(resourceId(one)))
       .map((one) => ({ ...one, dependsOn: one.dependsOn.filter(isKept), notify: one.notify.filter(isKept) }));
-    const password = name === "db" ? ([["password", sampleSecret]] as const) : [];
+    const password = name === "db" ? ([["password", sampleSecret + secret]] as const) : [];
     return { name, variables: [...password, ["port", "80"]], resources };
   });
   const crates = [crateSaying(says, hasService), ...samples];

@@ -1,6 +1,7 @@
 /** The steps of scenario files that publish and try varied policies, and that ask about versions. */
 import { z } from "zod";
 import { saltOf } from "../../../src/core/authors/release.ts";
+import { sha256Hex } from "../../../src/core/kernel/digest.ts";
 import { encodePolicy, unsigned, withPlan } from "../../../src/core/policy/codec.ts";
 import { filesOf } from "../../../src/core/policy/file-source.ts";
 import { LivePolicy, policyDigest } from "../../../src/core/policy/live.ts";
@@ -8,6 +9,7 @@ import type { Policy } from "../../../src/core/policy/policy.ts";
 import type { Signing } from "../../../src/core/policy/signing.ts";
 import type { AdminRequest } from "../../../src/core/protocol/admin.ts";
 import type { PublishOptions } from "../../../src/core/protocol/policy.ts";
+import { joinComment } from "../../../src/core/protocol/version-comment.ts";
 import type { Hostname } from "../../../src/core/pattern/hostname.ts";
 import { fetchPolicy, listInForce, released, sendSigned, type Signed } from "../author.ts";
 import { span } from "../fields.ts";
@@ -59,6 +61,8 @@ export const configSteps = [
       signed: signed.default("enough"),
       propose,
       stacks: z.enum(["checked", "forced"]).default("forced").describe("With checked, it must undo no other version."),
+      secret: z.string().max(100).optional().describe("Each text gives the secret of the crate db another value."),
+      commit: z.boolean().optional().describe("It comes from a git checkout, and records a commit."),
       confirm: span("0s", "1h").optional().describe("It is previewed first, and confirmed this much later."),
       flaw: z
         .enum(Object.keys(flaws) as [keyof typeof flaws])
@@ -83,7 +87,10 @@ export const configSteps = [
         const policy = isSigned ? released(operator, approved, live?.signing?.lists ?? [], step.signed) : plain;
         const sent: PublishOptions["sent"] = step.propose ? "proposal" : "release";
         const options = {
-          comment: step.says.slice(0, 100),
+          comment: joinComment(
+            step.says.slice(0, 100),
+            step.commit === true ? sha256Hex(step.says).slice(0, 40) : undefined,
+          ),
           stacks: step.stacks,
           sent: isSigned ? sent : undefined,
           ...stagingOf(step),
