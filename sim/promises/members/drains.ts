@@ -122,7 +122,8 @@ export class DrainsJudge implements Judge {
     // Of two servers with one key, each knows only its own machines.
     const isAlone = !world.processes.some((other) => other !== server && other.id === server.id);
     if (!this.#views.isSmallWorld() || !this.#scene.judges("P7 a drained bolt has no twin", isAlone)) return;
-    const counted = state === "drained" ? 0 : left + underway - unawaited;
+    const isStaying = state === "active" || state === "rebalancing";
+    const counted = state === "drained" ? 0 : left + underway - (isStaying ? 0 : unawaited);
     if (held.size <= counted) return;
     // Nobody waits for a machine that is offline, if it is ephemeral or will find another bolt.
     const dueMs = (world.loop.nowUs - server.config.checkinUs) / 1_000;

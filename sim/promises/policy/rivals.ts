@@ -41,12 +41,16 @@ export class Rivals implements Judge {
     this.#scene.fail("P2", by, text, "safety");
   }
 
-  /** A version with the same content stands for it, and one without an answer may have any. */
+  /** A version stands for others with its content, unless it only repeats them. One without an answer may have any. */
   #mayKnow(one: Publication, other: Publication): boolean {
-    return this.#publications.all.some(
-      ({ tree, sent }) =>
-        (tree ?? one.tree) === one.tree && this.#had.get(sent)?.has(other.answer?.row ?? "") !== false,
-    );
+    const { all } = this.#publications;
+    const had = (by: Publication, what: Publication): boolean =>
+      this.#had.get(by.sent)?.has(what.answer?.row ?? "") !== false;
+    const alike = (to: Publication): Publication[] => all.filter(({ tree }) => (tree ?? to.tree) === to.tree);
+    const twins = all
+      .filter((later) => had(later, other))
+      .flatMap((later) => alike(later).filter((twin) => !had(later, twin)));
+    return alike(one).some((by) => [other, ...twins].some((what) => had(by, what)));
   }
 
   /** A publish at a bolt whose machines are ahead, as after a restore, replaces their version too. */
@@ -69,7 +73,12 @@ export function keepsRival({ work }: SimEnvoy, server: SimProcess, publications:
   const { policy, rivals } = server.status() ?? {};
   if (!policy || rivals?.keptAt?.includes(server.name) !== true || !work?.mark) return false;
   const held = stamped(publications, work.mark);
-  return held === undefined || !publications.replace(publications.behind(policy), [held]);
+  if (held === undefined) return true;
+  const live = publications.behind(policy);
+  // Nobody has decided against what a bolt has published in the knowledge that it counts as dead.
+  return held.fenced.includes(held.sent.to.id)
+    ? !live.every(({ follows }) => follows.has(held))
+    : !publications.replace(live, [held]);
 }
 
 function stamped({ all }: Publications, stamp: string | undefined): Publication | undefined {

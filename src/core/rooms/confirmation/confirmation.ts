@@ -240,7 +240,7 @@ export class Confirmation implements Room<ConfirmationContinuations, Confirmatio
 
   #answer(order: CarriedOut, lacking: Wait["lacking"], ctx: ConfirmationContext, isStopping = false): void {
     for (const { call, answer: given } of [order, ...(order.others ?? [])]) {
-      const answer = answerWith(given, lacking, ctx.world);
+      const answer = answerWith({ answer: given, needs: order.needs }, lacking, ctx.world);
       if (isStopping || answer.type !== "published" || !answer.isNew) ctx.respond(call, answer);
       else this.#begin({ call, answer, needs: "rows", requests: [{ type: "peer-view" }] }, ctx);
     }

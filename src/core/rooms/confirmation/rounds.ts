@@ -14,6 +14,7 @@ import { fileLimits } from "../../policy/file-source.ts";
 import { checkedFilesMax, type CheckedFiles, type PeerReply, type PeerRequest } from "../../protocol/peer.ts";
 import type { CallOutcome, World } from "../context.ts";
 import type { Asked, Question, Setback, Wait } from "./state.ts";
+import type { PolicyWorld } from "../policy/world.ts";
 
 export const callTimeout: Micros = ofMs(3_000);
 /** The most requests about files in one round. */
@@ -45,7 +46,13 @@ export function pauseAfter({ rounds }: Asked): Micros {
   return ofMs(Math.min(200, 5 * 2 ** rounds));
 }
 
-export function takeReply(wait: Wait, asked: Asked, question: Question, outcome: CallOutcome, world: World): void {
+export function takeReply(
+  wait: Wait,
+  asked: Asked,
+  question: Question,
+  outcome: CallOutcome,
+  world: PolicyWorld,
+): void {
   const { about, bolt } = question;
   if (about === "accepts") return;
   const reply = outcome.ok ? outcome.reply : null;
@@ -57,10 +64,12 @@ export function takeReply(wait: Wait, asked: Asked, question: Question, outcome:
   if (asked.setback === null || setback.isFinal === true) asked.setback = setback;
 }
 
-function grants(reply: PeerReply | null, world: World): boolean {
-  return (
-    reply?.type === "accepted" || (reply?.type === "policy-page" && reply.bytes !== null) || hasSameRows(reply, world)
-  );
+/** A rival is reported once it has been fetched and compared, since it may turn out to be a mere proposal. */
+function grants(reply: PeerReply | null, world: PolicyWorld): boolean {
+  if (!hasSameRows(reply, world))
+    return reply?.type === "accepted" || (reply?.type === "policy-page" && reply.bytes !== null);
+  const conflict = world.conflict();
+  return conflict === null || conflict.newest.changed !== undefined;
 }
 
 export function hasSameRows(reply: PeerReply | null, { roster }: World): boolean {

@@ -16,6 +16,7 @@ import { publicationOf, standsAbove } from "./stamps.ts";
 
 /** Every status asks, and finding the rivals of a version walks the whole roster. */
 const rivalsIn = memoized((_history: readonly Version[]) => new Map<RowId | null, readonly Version[]>());
+const knowledgeIn = memoized((_history: readonly Version[]) => new Map<string, Knowledge>());
 const decidedIn = memoized((_view: RosterView) => new Map<RowId | null, readonly Version[]>());
 
 /** The accepted rivals of the version with this row, in the order of the history. */
@@ -43,15 +44,19 @@ function decidedAgainst({ row }: Pick<Version, "row">, world: World): readonly V
   const known = policies
     .slice(0, policies.findLastIndex((one) => one.row === row) + 1)
     .filter((one) => !rivals.has(one));
+  const shown = row === null ? null : new Knowledge(world.roster.index, 0, true).add(row);
   return policies.filter((rival) => {
     if (!rivals.has(rival)) return false;
     const published = publicationOf(rival.row, world);
     const isReplaced = published !== null && known.some((one) => standsAbove(one.row, published, world));
-    return isReplaced || byId.get(rival.author)?.standing.status === "removed";
+    return isReplaced || shown?.has(rival.row) === true || byId.get(rival.author)?.standing.status === "removed";
   });
 }
 
-/** A version with the same bytes as the given one has lost nothing, and stands for all that its publisher knew. */
+/**
+ * A version with the same bytes as the given one has lost nothing, and stands for all that its publisher knew. So does one
+ * that the given side has published too, as when a rollback is ordered on both sides.
+ */
 function concurrentWith(given: RowId | null, { roster }: World): readonly Version[] {
   const { policies } = roster.view();
   const at = policies.findLastIndex(({ row }) => row === given);
@@ -68,7 +73,15 @@ function concurrentWith(given: RowId | null, { roster }: World): readonly Versio
     if (knows) aware.set(author, row);
     return knows;
   };
-  return policies.filter(({ row, author }, position) => !known.has(row) && (position < at || !knowsGiven(row, author)));
+  const beside = policies.filter(
+    ({ row, author }, place) => !known.has(row) && (place < at || !knowsGiven(row, author)),
+  );
+  for (const { row, tree } of beside) {
+    const twins = policies.filter((one) => one.tree === tree && known.has(one.row));
+    const own = twins.length === 0 ? null : new Knowledge(roster.index).add(row);
+    if (twins.some((twin) => own?.has(twin.row) === false)) known.add(row);
+  }
+  return beside.filter(({ row }) => !known.has(row));
 }
 
 /**
@@ -82,9 +95,11 @@ export function knowledgeAmong(
   if (history.every((one, at) => one.version > (history[at - 1]?.version ?? 0))) return () => true;
   const ranks = history.flatMap(({ row }) => (row === null ? [] : (roster.get(row)?.message.rank ?? [])));
   const rankMin = ranks.reduce((a, b) => Math.min(a, b), Infinity);
-  const known = new Map<RowId, Knowledge>();
+  const known = knowledgeIn(roster.view().policies);
   return ({ row }, earlier) => {
     if (row === null || earlier.row === null) return true;
-    return known.getOrInsertComputed(row, () => new Knowledge(roster.index, rankMin, true).add(row)).has(earlier.row);
+    return known
+      .getOrInsertComputed(`${row} ${rankMin}`, () => new Knowledge(roster.index, rankMin, true).add(row))
+      .has(earlier.row);
   };
 }

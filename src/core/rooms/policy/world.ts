@@ -52,7 +52,7 @@ export interface PolicyViews {
   ahead(): Kept;
   keptRivals(): Kept;
   keepsRival(envoy: EnvoyId): boolean;
-  /** Null unless the live version has an undecided rival. */
+  /** Null unless the live version has a rival that bars a publish. */
   conflict(): RivalsReport | null;
   /** The number of the first version that this process has published as a standalone server. */
   firstPublishedAlone(): number | null;

@@ -112,6 +112,7 @@ export function liveNumber({ live }: CommitHistory): number {
  * has failed in the rollout which the job's own is to replace.
  */
 function mayPass({ code }: Refusal, replaced: RolloutJson | null): boolean {
+  if (code === "VERSION_HAS_RIVAL") return false;
   if (code === "ROLLOUT_UNDECIDED")
     return replaced?.halts.every(({ why }) => why !== "order" && why !== "silent") === true;
   return ["VERSION_OVERTAKEN", "ROLLOUT_NO_CANARY", "BOLT_CUT_OFF"].includes(code) || errorOf(code).retry !== "no";

@@ -65,7 +65,8 @@ async function placeInConflict(job: Job, history: CommitHistory): Promise<null> 
     });
   }
   const { newest } = history;
-  const isWaived = !isForced && waives(job, "POLICY_CONFLICT");
+  // The server would not stop such a job, and it must not undo a later commit.
+  const isWaived = isForced || waives(job, "POLICY_CONFLICT");
   const diverged = isWaived && newest !== undefined ? await whyDiverged(checkout, newest, true) : null;
   if (diverged !== null && !waives(job, diverged.code)) throw new Refused(diverged);
   return null;

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { commitHistory } from "../../../../src/programs/cli/git/commit-history.ts";
 import { withMerge } from "../../../../src/programs/cli/git/divergence.ts";
 import { carrierOf } from "../../../../src/programs/cli/git/queue-place.ts";
+import { afterRefusal } from "../../../../src/programs/cli/git/queue-moves.ts";
 
 const checkoutAt = (commit: string) => ({
   commit,
@@ -38,4 +39,12 @@ test("PO-151 no version delivers a queued commit during a conflict, and a job th
   expect(await carrierOf(job, history)).toBeNull();
   const following = { ...job, followed: { version: 2, row: "b" } };
   await expect(carrierOf(following, history)).rejects.toMatchObject({ refusal: { code: "VERSION_HAS_RIVAL" } });
+});
+
+test("PO-151 a job that is told of a rival ends, and a forced one undoes no later commit", async () => {
+  const history = conflict({ commit: "2" }, { commit: "3" });
+  const told = { refusal: { code: "VERSION_HAS_RIVAL", message: "" }, isAway: false, nowMs: 0 };
+  expect(afterRefusal({ refused: null }, { history, rollout: null }, told)).toBeNull();
+  const forced = { checkout: checkoutAt("2"), isForced: true, followed: null };
+  await expect(carrierOf(forced, history)).rejects.toMatchObject({ refusal: { code: "COMMIT_DIVERGED" } });
 });

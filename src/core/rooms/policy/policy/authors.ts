@@ -189,3 +189,8 @@ export function whyNotSigned(
   const isSigned = one.list === held.list && one.signers.length > 0;
   return waiting < proposalsMax[isSigned ? "signed" : "unsigned"] ? null : refusals.tooManyProposals(waiting);
 }
+
+/** Whether a version is neither invalid nor a proposal. */
+export function isWhole({ unservable, authors }: PolicyRoom, { tree }: Pick<PolicyVersion, "tree">): boolean {
+  return !unservable.has(tree) && (authors.versions.get(tree)?.missing ?? 0) === 0;
+}

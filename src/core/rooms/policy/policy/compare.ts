@@ -37,8 +37,8 @@ import type { Comparison, Found, PolicyContext, PolicyRoom } from "./state.ts";
 import { findVersion, versionReports } from "./versions.ts";
 import { keepOf } from "../../../protocol/kept-versions.ts";
 import { wasNeverServed } from "./archive.ts";
-import { isWhole } from "./rivals.ts";
 import { knowledgeAmong } from "../side-by-side.ts";
+import { isWhole } from "./authors.ts";
 
 /** The most bytes of source files that one answer shows. */
 const filesBytesMax = 1_048_576;

@@ -81,7 +81,7 @@ import type { FileOutcome, FilePartRequest } from "../../../protocol/files.ts";
 import type { Hostname } from "../../../pattern/hostname.ts";
 import type { VersionReport } from "../../../protocol/policy.ts";
 import type { StatusReport } from "../../../protocol/status.ts";
-import { wantedTrees } from "./rivals.ts";
+import { barringConflict, wantedTrees } from "./rivals.ts";
 import { answerHistory, fetchingOf, historyAnswer, keptReports, withVersionTrouble } from "./versions.ts";
 import { limitOf } from "../../../protocol/tiny-limits.ts";
 import { followAuthors, initialAuthors, mayServe, resetAuthors, answerAuthors } from "./authors.ts";
@@ -465,8 +465,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
   }
 
   conflict(world: PolicyWorld): RivalsReport | null {
-    const rivals = rivalsReport(this.#room, world);
-    return rivals?.isUndecided ? rivals : null;
+    return barringConflict(this.#room, world) && rivalsReport(this.#room, world);
   }
 
   isFetchingFiles(world: World): boolean {

@@ -6,13 +6,12 @@
 import type { LivePolicy } from "../../../policy/live.ts";
 import type { World } from "../../context.ts";
 import type { PolicyWorld } from "../world.ts";
-import { mayBeServed } from "./authors.ts";
+import { mayBeServed, isWhole } from "./authors.ts";
 import { serve } from "./base.ts";
 import { acceptedOf, historyOf, keptPolicies, type PolicyVersion } from "./history.ts";
 import { upToFounding } from "./past-versions.ts";
 import type { PolicyContext, PolicyRoom, Withdrawal } from "./state.ts";
 import { knowledgeAmong } from "../side-by-side.ts";
-import { isWhole } from "./rivals.ts";
 
 /** The number of the version that a rollback went back to. Stored by 0.1.0: only in the comment. */
 export function targetOf({ rollback, comment }: PolicyVersion): number | undefined {

@@ -33,7 +33,7 @@ import type { PolicyContext, PolicyRoom, StacksBase } from "./state.ts";
 import { countingVersions } from "./versions.ts";
 import { splitComment } from "../../../protocol/version-comment.ts";
 import type { PolicyWorld } from "../world.ts";
-import { conflictOf, sidesOf } from "./rivals.ts";
+import { barringConflict, sidesOf } from "./rivals.ts";
 
 const baseForm: Form<StacksBase> = recordForm<StacksBase>({
   rows: listForm(isText),
@@ -166,7 +166,7 @@ export function publishedElsewhere(
   const counting = new Set(leftToContent.length === 0 ? countingVersions(room, world) : servedVersions(room, world));
   for (const one of leftToContent) counting.delete(one);
   // A conflict has its own refusal, and who waives that says that the folder has both sides.
-  const conflict = conflictOf(room, world);
+  const conflict = barringConflict(room, world);
   for (const one of conflict === null ? [] : sidesOf(room, conflict, world).since) counting.delete(one);
   // The walk goes from newest to oldest. The folder has all remaining versions of `coveredAuthors`, unless `base.lacks`
   // or `base.restoredAt` says otherwise.

@@ -120,3 +120,25 @@ test("PO-152 a rollback does not withdraw a version that it never saw", () => {
   const withdrawn = historyAt(west).filter(({ setbacks }) => setbacks?.includes("withdrawn"));
   expect(withdrawn.map(({ authorName, version }) => `${authorName} ${version}`)).toEqual(["west 2", "west 3"]);
 });
+
+test.each(["west", "east"])("PO-151 a publish meets no conflict once %s is declared dead", (dead) => {
+  const { west, east } = healed();
+  const [lost, living] = dead === "west" ? [west, east] : [east, west];
+  living.receiveRows([living.forge({ kind: "takeover", target: lost.id })]);
+  // The folder has yet to be pulled, as after any publish elsewhere.
+  expect(living.execute(publishing("fix", "two", { stacks: "checked" })).refusal.code).toBe("STACKS_BEHIND");
+});
+
+test("PO-150 the same rollback on both sides is no conflict, also after a fix on one of them", () => {
+  const harness = new Harness("west", "east");
+  const [west, east] = harness.boot(["west", "east"], { staleAfterUs: ofMs(1_000) });
+  harness.link();
+  harness.run(3_000);
+  for (const says of ["good", "bad"]) west.execute(publishing(says, "old"));
+  harness.run(1_000);
+  harness.setLink(west, east, false);
+  for (const bolt of [west, east]) bolt.execute({ type: "config-rollback", version: "1", comment: "", dryRun: false });
+  east.execute(publishing("fix", "old"));
+  east.receiveRows(west.rows());
+  expect([east.status().policy?.version, conflictAt(east)]).toEqual([4, undefined]);
+});
