@@ -2,6 +2,7 @@
  * Starts faults and schedules their end. Network faults are rules on links; machine faults act on a process, a disk or
  * a clock.
  */
+import { keptPauses } from "../../src/adapters/backup/kept-pauses.ts";
 import { filesNamedBy, keptRemovals } from "../../src/adapters/backup/kept-removals.ts";
 import { keptNotice } from "../../src/core/protocol/restore.ts";
 import { assertNever, required } from "../../src/core/kernel/assert.ts";
@@ -197,7 +198,8 @@ export type DiskFault = Extract<
 /** A backup as `vigocli backup restore` puts it in place of this server's data. */
 function withRemovals(backup: KeptImage, { disk, id }: SimProcess): KeptImage {
   const image = backup.image.copy();
-  const writes = keptRemovals(disk.saved(), image.saved(), id);
+  const pauses = keptPauses(disk.saved(), image.saved(), true, 0);
+  const writes = [...keptRemovals(disk.saved(), image.saved(), id), ...pauses.writes];
   image.apply(writes);
   const named = new Set(filesNamedBy(writes));
   for (const [digest, bytes] of disk.files.held) if (named.has(digest)) image.files.held.set(digest, bytes);

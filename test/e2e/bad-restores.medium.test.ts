@@ -1,8 +1,9 @@
 /** What was taken away after a backup, and what a restore of that backup makes of it. Real servers and agents. */
 import { createHash } from "node:crypto";
-import { appendFileSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { loadLastBackups } from "../../src/adapters/backup/last-backups.ts";
 import { saveLosses } from "../../src/adapters/backup/losses.ts";
 import { pinOf } from "../../src/adapters/crypto/pin.ts";
 import { AdminClient } from "../../src/programs/admin-api/client.ts";
@@ -204,6 +205,48 @@ test("BK-106 a restore over a damaged database suspends the access tokens until 
   await server.end("SIGKILL");
   await start();
   expect(await accepted()).toEqual(["stays"]);
+});
+
+test("BK-107 a restore over the server's own data keeps its server.yaml and its freezes, and names them", async () => {
+  const { fleet, primary: server } = await Pair.prepare();
+  await fleet.start("one");
+  await order(server, "config freeze --pattern web* --reason early --yes");
+  const restore = await backUp(server);
+  await order(server, "config unfreeze web* --yes");
+  await order(server, "config freeze --pattern db* --reason closing --yes");
+  const original = readFileSync(server.configFile, "utf8");
+  const edited = `${original}# narrowed\n`;
+  writeFileSync(server.configFile, edited);
+  expect(await restore()).toMatch(/keeps the freeze of db\*\.[^]*keeps the present server\.yaml/u);
+  expect(readFileSync(server.configFile, "utf8")).toBe(edited);
+  expect(expectAnswer(await server.ask("pauses", {}), "pauses").pauses).toMatchObject([{ machines: "db*" }]);
+  const file = await createBackup(server);
+  await server.end();
+  writeFileSync(server.configFile, `${original}no_such_setting: 1\n`);
+  const words = ["--data-dir", server.dataDir, "backup", "restore", ...file, "--replace", "--yes"];
+  expect((await vigocli(server, words)).err).toContain("the backup's replaces it");
+  expect(readFileSync(server.configFile, "utf8")).toBe(edited);
+});
+
+test("BK-107 a server with regular backups expects further ones on a new host, also by its first", async () => {
+  const { fleet, primary: server } = await Pair.prepare();
+  await fleet.start("one");
+  const [single = "", ...passphrase] = await createBackup(server);
+  const vault = tempFolder();
+  expect((await vigocli(server, ["backup", "create", vault, "--keep", "2", ...passphrase])).code).toBe(0);
+  const [later = ""] = await createBackup(server);
+  await server.end();
+  const isWatchedAfter = async (file: string): Promise<boolean> => {
+    rmSync(server.dataDir, { recursive: true });
+    const { code, err } = await vigocli(server, ["backup", "restore", file, ...passphrase, "--replace", "--yes"]);
+    expect(code, err).toBe(0);
+    return loadLastBackups(server.dataDir).isRegular;
+  };
+  expect(await isWatchedAfter(single)).toBe(false);
+  expect(await isWatchedAfter(later)).toBe(true);
+  expect(await isWatchedAfter(join(vault, readdirSync(vault)[0] ?? ""))).toBe(true);
+  await fleet.start("one");
+  expect((await cli(server, ["doctor"])).out).toMatch(/^backup +warning/mu);
 });
 
 test("BK-106 a restore does not vouch for data that have lost acknowledged writes", async () => {

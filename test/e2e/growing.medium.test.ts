@@ -137,7 +137,19 @@ test("GR-10 a restored bolt keeps the rest that it took after its backup, until 
   await run("config", "reload");
   await expect.poll(() => takesRest(east)).toBe(true);
   await west.end();
-  await run("backup", "restore", backup, "--passphrase-file", passphrase, "--replace", "--yes");
+  // An empty server.yaml gives way to the backup's.
+  writeFileSync(west.configFile, "");
+  await run(
+    "--data-dir",
+    west.dataDir,
+    "backup",
+    "restore",
+    backup,
+    "--passphrase-file",
+    passphrase,
+    "--replace",
+    "--yes",
+  );
   await fleet.start("west");
   await expect.poll(() => takesRest(west)).toBe(true);
   await west.end();

@@ -101,11 +101,18 @@ export const serverSteps = [
     fields: {
       bolt: name("The server."),
       backup: name("The name of the backup."),
-      keep_config: z.boolean().default(false).describe("Keeps the server.yaml that is there."),
+      keep_config: z
+        .boolean()
+        .default(false)
+        .describe(
+          "Keeps the server.yaml that is there, as vigocli does if that is valid. Otherwise it counts as lost.",
+        ),
       data_lost: z
         .boolean()
         .default(false)
-        .describe("The present data cannot be read, so the restore does not keep their removals and revocations."),
+        .describe(
+          "The present data cannot be read, so the restore does not keep their removals, revocations and freezes.",
+        ),
     },
     answers: ["restored", "no backup"],
     notReal: "use the fault old-image",

@@ -33,6 +33,8 @@ const manifestSchema = z.object({
   user: z.string(),
   /** The text of server.yaml. */
   config: z.string(),
+  /** Whether further backups are expected of the server. Stored by 0.7.0: none. */
+  isRegular: z.boolean().optional(),
 });
 export type Manifest = z.infer<typeof manifestSchema>;
 
@@ -47,9 +49,12 @@ const entrySchema = z.object({
 });
 export type Entry = z.infer<typeof entrySchema> & { readonly content?: Bytes };
 
+function json(value: object): Buffer {
+  return frameOf(Buffer.from(JSON.stringify(value)));
+}
+
 /** A folder must come before the entries in it. */
 export async function* writeArchive(manifest: Manifest, entries: Iterable<Entry>): AsyncGenerator<Uint8Array> {
-  const json = (value: object): Buffer => frameOf(Buffer.from(JSON.stringify(value)));
   yield json(manifest);
   for (const { content, ...entry } of entries) {
     yield json(entry);
@@ -57,6 +62,18 @@ export async function* writeArchive(manifest: Manifest, entries: Iterable<Entry>
     yield frameOf();
   }
   yield frameOf();
+}
+
+/** The archive as one of a series. Its server learns of the series only when the first backup has been written. */
+export async function* asRegular(archive: AsyncGenerator<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const reader = new FrameReader(archive);
+  try {
+    yield json({ ...parse(manifestSchema.loose(), await reader.frame(), "its manifest"), isRegular: true });
+    yield reader.held();
+    yield* archive;
+  } finally {
+    await archive.return(undefined);
+  }
 }
 
 export interface Contents {

@@ -9,6 +9,7 @@ import { findUser } from "../os/group-members.ts";
 import { NotPlain, openPlainFile } from "../os/plain-file.ts";
 import { Refused, storageRefusal, systemCode } from "../os/refused.ts";
 import { parts, tlsNames, writeArchive, type Entry, type Manifest } from "./archive.ts";
+import { hasPassphrase, loadLastBackups } from "./last-backups.ts";
 import { lossFiles } from "./losses.ts";
 import { loadUserText } from "../os/user-text.ts";
 
@@ -44,6 +45,7 @@ function manifestOf(config: ServerConfig, createdMs: number): Manifest {
     url: `https://${listenText(address)}`,
     user: findUser(uid)?.name ?? uid,
     config: text,
+    isRegular: loadLastBackups(config.dataDir).isRegular || hasPassphrase(file),
   };
 }
 

@@ -58,6 +58,11 @@ export class FrameReader {
     for (let frame = await this.frame(); frame.length > 0; frame = await this.frame()) yield frame;
   }
 
+  /** What was read from the source and not taken yet. */
+  held(): Buffer {
+    return this.#held;
+  }
+
   async requireEnd(): Promise<void> {
     if ((await this.take(1)).length > 0) throw damaged("something follows its end");
   }

@@ -1,8 +1,10 @@
 /**
  * `backups.json` in the data directory keeps how the last backups of a server ended, for its check `backup`. It is in
- * no backup, so a server that is restored elsewhere knows of none. A lost or damaged file counts as empty.
+ * no backup, so a server that is restored elsewhere knows of none, and learns only from the manifest that they were
+ * regular. A lost or damaged file counts as empty.
  */
-import { join } from "node:path";
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { z } from "zod";
 import type { LastBackups } from "../checks/backup-checks.ts";
 import { loadText, saveFile, secretFileMode } from "../os/files.ts";
@@ -28,6 +30,11 @@ const none: LastBackups = { goodMs: null, failed: null, isRegular: false };
 
 export function lastBackupsPath(dataDir: string): string {
   return join(dataDir, "backups.json");
+}
+
+/** Whether the passphrase is beside server.yaml. The backup timer of the package does nothing without it. */
+export function hasPassphrase(configFile: string | null): boolean {
+  return configFile !== null && existsSync(join(dirname(configFile), "backup.pass"));
 }
 
 export function loadLastBackups(dataDir: string): LastBackups {

@@ -41,8 +41,12 @@ export function addBackupCommands(root: Command, host: CliHost): void {
     "Writes the data directory and server.yaml of a backup onto this machine, while vigosrv is stopped.",
     "--config /etc/vigo/server.yaml",
   )
-    .option("--replace", "move existing data and server.yaml to replaced/ in the data directory", false)
-    .option("--keep-config", "use the server.yaml that is here, not that of the backup", false)
+    .option(
+      "--replace",
+      "move existing data, and a server.yaml that is not kept, to replaced/ in the data directory",
+      false,
+    )
+    .option("--keep-config", "use the server.yaml that is here; over the server's own data that is the default", false)
     .option("--owner <user>", "the user that vigosrv runs as; else the data directory's, else as in the backup")
     .option("--force", "restore although the original server still answers", false);
   attachMutation<RestoreOptions>(restore, host, async (session, options, [file = ""]) =>

@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { existsSync, lstatSync, mkdirSync, renameSync, statSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
-import type { Archive, Manifest } from "../../../adapters/backup/archive.ts";
+import { asRegular, type Archive, type Manifest } from "../../../adapters/backup/archive.ts";
 import { collect } from "../../../adapters/backup/collect.ts";
 import { withWaysBack } from "../../../adapters/backup/database-health.ts";
 import type { Passphrase } from "../../../adapters/backup/encryption.ts";
@@ -113,7 +113,8 @@ async function reported<T extends Written>(session: Session, isRegular: boolean,
 function writeBackup(session: Session, { folder, name }: Place, passphrase: Passphrase): Promise<Written> {
   const partial = join(folder, `.vigo-backup-${randomUUID()}`);
   return withScratch(partial, async () => {
-    await writeFile(partial, passphrase.encrypt(archiveOf(session)), { flag: "wx", mode: secretFileMode, flush: true });
+    const archive = name === null ? asRegular(archiveOf(session)) : archiveOf(session);
+    await writeFile(partial, passphrase.encrypt(archive), { flag: "wx", mode: secretFileMode, flush: true });
     const { manifest, read } = await openBackup(partial, passphrase);
     const path = join(folder, name ?? keptName(folder, basename(partial), manifest));
     const report = reportOf(session, path, manifest, await read());

@@ -30,6 +30,8 @@ export interface Destination {
   /** The current text of that file, and the text that it is to get. */
   readonly oldText: string | undefined;
   readonly text: string;
+  /** Whether that is the present file, and not the backup's. */
+  readonly keepsConfig: boolean;
   readonly config: ServerConfig;
   readonly owner: User;
 }
@@ -64,7 +66,22 @@ export function destinationOf(session: Session, manifest: Manifest, options: Res
     const message = "This server.yaml has a different spanner.mode or spanner_id than the backup.";
     throw new Refused({ code: "SPANNER_CHANGED", message, value: configFile, next: "leave out --keep-config" });
   }
-  return { configFile, oldText, text, config, owner: ownerOf(dataDir, options.owner, manifest.user) };
+  const owner = ownerOf(dataDir, options.owner, manifest.user);
+  return { configFile, oldText, text, keepsConfig: options.keepConfig, config, owner };
+}
+
+/**
+ * The destination over the server's own data. Its server.yaml stays, since it may have been narrowed after the backup
+ * (BK-107). Null if that is missing, empty or invalid, or is of another spanner or data directory.
+ */
+export function ownDestination(session: Session, manifest: Manifest, options: RestoreOptions): Destination | null {
+  try {
+    const own = destinationOf(session, manifest, { ...options, keepConfig: true });
+    return own.text === own.oldText && own.text.trim() !== "" ? own : null;
+  } catch (caught) {
+    if (caught instanceof Refused) return null;
+    throw caught;
+  }
 }
 
 /**

@@ -1,11 +1,12 @@
 /**
- * Changes an unpacked backup so that it lets nobody back in (BK-106). It gets the removals, revocations and admin token of
- * the data that it replaces. Without those, it gets a new admin token, and its access tokens are suspended. All this
- * happens before the swap, so no server ever starts on the backup as it was made.
+ * Changes an unpacked backup so that it lets nobody back in (BK-106). It gets the removals, revocations, freezes and
+ * admin token of the data that it replaces. Without those, it gets a new admin token, and its access tokens are
+ * suspended. All this happens before the swap, so no server ever starts on the backup as it was made.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { loadCopyOf } from "../../../adapters/backup/database-health.ts";
+import { keptPauses } from "../../../adapters/backup/kept-pauses.ts";
 import { knownSinceMs, saveKeptSince } from "../../../adapters/backup/losses.ts";
 import { folderOfReplaced } from "../../../adapters/backup/swap.ts";
 import { suspendedAdvice } from "../../../adapters/checks/token-checks.ts";
@@ -21,6 +22,7 @@ import type { SavedState, Write } from "../../../core/protocol/durable.ts";
 import { savedPages } from "../../../core/protocol/removals.ts";
 import { RemovalLog } from "../../../core/rooms/fleet/envoys/removals/removal-log.ts";
 import { filesNamedBy, keptRemovals } from "../../../adapters/backup/kept-removals.ts";
+import { reportOf } from "../../../core/rooms/policy/pauses/in-force.ts";
 import { failedWrite } from "../../../core/rooms/storage.ts";
 import type { BoltId } from "../../../core/kernel/id.ts";
 import { drawSecret } from "../../admin-api/access/access-tokens.ts";
@@ -42,6 +44,8 @@ export interface KeptOut {
   readonly hasNewAdminToken: boolean;
   /** The names of the access tokens that wait for `auth token confirm`. */
   readonly suspendedTokens: readonly string[];
+  /** The freezes and holds of a standalone server that stay in force, each with its pattern or hostname. */
+  readonly keptPauses: readonly { readonly kind: string; readonly machines: string }[];
 }
 
 interface Restoring {
@@ -54,21 +58,27 @@ interface Restoring {
   readonly nowMs: number;
 }
 
+/** Whether the data that a restore replaces are those of the server with this key. */
+export async function isOfServer(dataDir: string, key: string): Promise<boolean> {
+  return (await readPart(dataDir, "bolt", loadMemberMarker))?.key === key;
+}
+
 export async function keepOut({ folder, key, createdMs, dataDir, nowMs }: Restoring): Promise<KeptOut> {
   const scratch = join(folder, "check");
-  const isSameServer = (await readPart(dataDir, "bolt", loadMemberMarker))?.key === key;
+  const isSameServer = await isOfServer(dataDir, key);
   const read = <Value>(part: string, load: (parent: string) => Value): Promise<Awaited<Value> | undefined> =>
     isSameServer ? readPart(dataDir, part, load) : Promise.resolve(undefined);
   const replaced = await read("db", (parent) => loadCopyOf(join(parent, "db"), scratch));
   const tokens = await read("secrets", (parent) => loadTokenFile(parent, key).tokens);
   const backup = await loadCopyOf(join(folder, "db"), scratch);
-  const writes = replaced === undefined ? [] : keptRemovals(replaced, backup, key);
-  await addWrites(folder, writes);
-  for (const digest of new Set(filesNamedBy(writes))) await keepFile(digest, dataDir, folder);
   // Data that are older than the backup, such as the snapshot of a disk, know nothing of what came after it.
   const isLost = replaced === undefined || (replaced.rows.length === 0 && backup.rows.length > 0);
   const sinceMs = (await read("bolt", knownSinceMs)) ?? Infinity;
   const isLater = !isLost && sinceMs <= createdMs && journalEnd(replaced) >= journalEnd(backup);
+  const pauses = await read("db", () => replaced && keptPauses(replaced, backup, isLater, nowMs));
+  const writes = replaced === undefined ? [] : [...keptRemovals(replaced, backup, key), ...(pauses?.writes ?? [])];
+  await addWrites(folder, writes);
+  for (const digest of new Set(filesNamedBy(writes))) await keepFile(digest, dataDir, folder);
   if (isLater) saveKeptSince(folder, sinceMs);
   const adminToken = isLater ? await read("secrets", (parent) => loadAdminToken(parent)) : undefined;
   replaceAdminToken(folder, adminToken ?? drawSecret());
@@ -80,6 +90,7 @@ export async function keepOut({ folder, key, createdMs, dataDir, nowMs }: Restor
     broughtBack: isKnown ? { envoys: [], revokedTokens: [], usedTokens: unloggedUses(replaced, backup, key) } : null,
     hasNewAdminToken: adminToken === undefined,
     suspendedTokens: kept.flatMap(({ name, isSuspended }) => (isSuspended === true ? [name] : [])),
+    keptPauses: (pauses?.inForce ?? []).map((one) => ({ kind: one.kind, machines: reportOf(one).machines })),
   };
 }
 
@@ -150,6 +161,8 @@ export function noteKeptOut(session: Session, kept: KeptOut, folder: string, cre
   }
   for (const id of broughtBack?.usedTokens ?? [])
     session.complain(`Warning: the uses of the enrollment token ${id} since the backup no longer count.`);
+  const pauses = kept.keptPauses.map(({ kind, machines }) => `the ${kind === "freeze" ? kind : "hold"} of ${machines}`);
+  if (pauses.length > 0) session.note(`The restore keeps ${pauses.join(", ")}.`);
   if (hasNewAdminToken) session.note("The server gets a new admin token, in secrets/admin.token.");
   else session.note("The admin token stays, and access tokens that were revoked or rotated since the backup stay so.");
   if (suspendedTokens.length === 0) return;

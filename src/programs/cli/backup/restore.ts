@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type { Archive, Manifest } from "../../../adapters/backup/archive.ts";
 import { damaged } from "../../../adapters/backup/frames.ts";
+import { loadLastBackups, saveLastBackups } from "../../../adapters/backup/last-backups.ts";
 import { leaveRestoreNotice } from "../../../adapters/backup/restore-notice.ts";
 import { isRestoring, namesInUse, nextAside, requireMovable, swapIn } from "../../../adapters/backup/swap.ts";
 import { checkUnpacked, unpack, type Checked } from "../../../adapters/backup/unpack.ts";
@@ -34,9 +35,9 @@ import {
   type BackupJson,
   type PassphraseOptions,
 } from "./backup-file.ts";
-import { destinationOf, textForTls, type Destination, type RestoreOptions } from "./destination.ts";
+import { destinationOf, ownDestination, textForTls, type Destination, type RestoreOptions } from "./destination.ts";
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
-import { hasPeers, keepOut, noteKeptOut, type KeptOut } from "./kept-out.ts";
+import { hasPeers, isOfServer, keepOut, noteKeptOut, type KeptOut } from "./kept-out.ts";
 
 export type VerifiedJson = BackupJson & Checked;
 
@@ -46,6 +47,8 @@ export interface RestoredJson extends VerifiedJson, KeptOut {
   readonly owner: string;
   /** Where the previous data and server.yaml were moved; null when there were none. */
   readonly keptIn: string | null;
+  /** The present server.yaml stays, in place of the backup's. */
+  readonly keepsConfig: boolean;
   /** No license of the backup is good on this machine. */
   readonly needsLicense: boolean;
 }
@@ -82,12 +85,12 @@ export async function restoreBackup(session: Session, file: string, options: Res
   const backup = await open(session, file, options);
   let lock: DataDirLock | null = null;
   try {
-    const destination = destinationOf(session, backup.manifest, options);
-    const { dataDir } = destination.config;
+    const planned = destinationOf(session, backup.manifest, options);
+    const { dataDir } = planned.config;
     requireDisk(dataDir);
     requireMovable(dataDir);
     if (!options.dryRun) lock = takeDataDir(dataDir);
-    const isReplacing = checkInUse(destination, options);
+    const isReplacing = checkInUse(planned, options);
     const folder = options.dryRun ? temporaryFolder() : join(dataDir, ".restore");
     await withScratch(folder, async () => {
       const unpacked = await unpackChecked(session, backup, folder);
@@ -95,22 +98,48 @@ export async function restoreBackup(session: Session, file: string, options: Res
       const question = `Replace the server in ${dataDir} with this backup of server ${backup.manifest.name}?`;
       const { createdMs } = backup.manifest;
       const kept = await keepOut({ folder, key: unpacked.json.key, createdMs, dataDir, nowMs: session.host.nowMs() });
+      const isOwn = await isOfServer(dataDir, unpacked.json.key);
+      const destination = (isOwn ? ownDestination(session, backup.manifest, options) : null) ?? planned;
       noteKeptOut(session, kept, folder, createdMs);
+      noteConfig(session, destination, backup.manifest, isOwn);
+      if (backup.manifest.isRegular === true) keepWatching(session, dataDir, folder);
       if (isReplacing) warnOfOtherServer(session, dataDir, unpacked.json);
       if (isReplacing) await session.confirm(question, options.dryRun, "This replaces the server of this machine");
       leaveRestoreNotice(folder, `the backup of ${wallText(createdMs)}`, session.host.nowMs());
       // Without peers, a kept server.yaml is all that is left of a later claim.
-      const { config } = destination;
-      if (config.mode === "spanner" && (hasPeers(folder) || !options.keepConfig) && loadMemberMarker(folder) !== null)
+      const { config, keepsConfig } = destination;
+      if (config.mode === "spanner" && (hasPeers(folder) || !keepsConfig) && loadMemberMarker(folder) !== null)
         recordUnedited(folder, config);
       finish(session, unpacked, destination, kept, options.dryRun);
     });
-    if (!options.dryRun) session.note(nextStep(backup.manifest, destination));
+    if (!options.dryRun) session.note(nextStep(backup.manifest, planned));
   } catch (caught) {
     throw asRefusal((caught as NodeJS.ErrnoException).path ?? backup.file, caught);
   } finally {
     lock?.release();
   }
+}
+
+function noteConfig(
+  session: Session,
+  { keepsConfig, oldText, text }: Destination,
+  backup: Manifest,
+  isOwn: boolean,
+): void {
+  if (keepsConfig && text !== backup.config)
+    session.note("The restore keeps the present server.yaml, which differs from that of the backup.");
+  else if (isOwn && oldText !== undefined && oldText !== text && !keepsConfig)
+    session.complain(
+      "Warning: the present server.yaml is not valid for this backup, so the backup's replaces it. Repeat any later changes, such as narrower rights.",
+    );
+}
+
+/** Has the check `backup` expect further backups, also on a host that lacks the timer's passphrase (BK-107). */
+function keepWatching(session: Session, dataDir: string, unpacked: string): void {
+  const last = loadLastBackups(dataDir);
+  if (last.isRegular) return;
+  saveLastBackups(unpacked, { ...last, isRegular: true });
+  session.note("This server had regular backups, so the check `backup` goes on expecting them.");
 }
 
 /** The question is the same on the empty server of a new installation, so it does not show a wrong host. */
@@ -223,6 +252,7 @@ function finish(
     configFile,
     owner: owner.name,
     keptIn,
+    keepsConfig: destination.keepsConfig,
     needsLicense,
     ...kept,
   };
