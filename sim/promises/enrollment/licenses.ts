@@ -14,6 +14,7 @@ import { heardBy, mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
 import { dayMs, freeTier, graceMs, mostSeats, stageOf, termsOf, type Terms } from "./license-terms.ts";
 import type { Admission, Applicant } from "./applicants.ts";
 import { spreadUs } from "./news.ts";
+import { mostKeptOffline } from "../ephemeral/kept-offline.ts";
 import { Seats } from "./seats.ts";
 
 /** Licenses with more seats than this are never full in the worlds that are followed. */
@@ -81,9 +82,9 @@ export class Licenses {
     if (terms.every(({ expiresMs }) => clocks.earliestMs(owner, sinceUs) >= (expiresMs ?? Infinity)))
       scene.fail("P6", owner, `lets ${assignment.hostname} in although its license has ended`, "authority");
     this.#seats?.onEnrolled(machine, owner, assignment.placement);
+    const most = Math.max(...terms.map(mostSeats)) + mostKeptOffline(scene, owner);
     // A reply that comes late may follow those of enrollments that were decided after it.
-    if (!request.again)
-      this.#noteBound(owner, sinceUs, Math.max(...terms.map(mostSeats)), `let ${assignment.hostname} in`);
+    if (!request.again) this.#noteBound(owner, sinceUs, most, `let ${assignment.hostname} in`);
   }
 
   /** `isNewcomer` is false for a check-in, a report or a rename. */

@@ -14,6 +14,7 @@ import { areInTouch } from "../members/bolt-views.ts";
 import { askedBy, heardBy, mayBeCut, mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
 import { mayBeInherited, type MadeToken } from "./kept-tokens.ts";
 import { idOf, type Admission, type Applicant } from "./applicants.ts";
+import { mostKeptOffline } from "../ephemeral/kept-offline.ts";
 import type { Enroll } from "../machines/key-history.ts";
 import type { News } from "./news.ts";
 import { idDigits, isEphemeralPattern, nameWithId } from "../../../src/core/pattern/ephemeral.ts";
@@ -304,7 +305,8 @@ export class Tokens {
 
   #judgeCount(token: Token, owner: SimProcess, sinceUs: number, fail: (what: string) => void): void {
     const { scene } = this.#truth;
-    const { count } = token.signed.message;
+    const { message } = token.signed;
+    const count = message.count + (isEphemeralPattern(message.pattern) ? mostKeptOffline(scene, owner) : 0);
     if (token.uses.length <= count) return;
     const lasting = this.lastingUses(token);
     if (!lasting.some((use) => use === token.uses.at(-1))) return;

@@ -10,6 +10,7 @@ import type { SimEnvoy } from "../../world/envoy.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Judge, Scene } from "../judge.ts";
 import type { Visit } from "../machines/machine-history.ts";
+import { mostKeptOffline } from "./kept-offline.ts";
 import { isSteadyFor } from "./steady.ts";
 import { isTakenBack } from "../../invariants/leaks.ts";
 
@@ -53,7 +54,8 @@ export class GivingWay implements Judge {
     const longer = this.#deadAt(server, envoy).find(({ atUs }) => atUs < last.atUs - 2_000_000 && atUs > startedUs);
     if (longer !== undefined) return `although ${longer.envoy.hostname} has been silent for longer`;
     if (!enrolls(effects) || ["grace", "blocked"].includes(server.license()?.stage ?? "")) return null;
-    const excess = this.#groupAt(server, envoy).length - envoy.enrollment.token.message.count;
+    const othersKept = Math.max(0, mostKeptOffline(this.#scene, server) - 1);
+    const excess = this.#groupAt(server, envoy).length - othersKept - envoy.enrollment.token.message.count;
     // Enrollments and deletions that are on their way to the disk would have to be counted too.
     const isSteady = this.#groupAt(server, envoy).every((one) => !this.#isBeingForgotten(server, one));
     return excess > 0 && isSteady ? "while the count of its token is exceeded" : null;

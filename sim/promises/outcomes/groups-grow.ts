@@ -3,6 +3,7 @@
  * intervals and two minutes, given a valid token and a bolt that it reaches and that can write (O2).
  */
 import type { SimEnvoy } from "../../world/envoy.ts";
+import type { SimProcess } from "../../world/process.ts";
 import { termsOf } from "../enrollment/license-terms.ts";
 import type { Judge, Scene } from "../judge.ts";
 
@@ -23,13 +24,14 @@ export function groupsGrow(scene: Scene): Judge {
   const isLiving = (envoy: SimEnvoy): boolean => !envoy.isEphemeral || envoy.isUp();
   const isKnownGone = (envoy: SimEnvoy): boolean =>
     world.processes.some((server) => server.isUp() && envoy.hasSignedOff(server.id));
-  /** Whether a rollout may need its record, or a bolt that lists it is lost. */
-  const mayKeepItsPlace = (envoy: SimEnvoy): boolean => {
+  /** Whether a bolt that lists it is lost, or a rollout may need its record at another bolt that shares the license. */
+  const mayKeepItsPlace = (envoy: SimEnvoy, licensee: SimProcess | null): boolean => {
     const owner = envoy.placement()?.owner;
     const servers = world.processes.filter(
       ({ id, disk }) => (owner ?? id) === id || disk.saved().envoys.some(({ record }) => record.envoy === envoy.id),
     );
-    return servers.some((one) => !one.isServing() || one.status()?.rollout !== undefined);
+    const sharesLicense = (one: SimProcess): boolean => licensee !== null && one !== licensee;
+    return servers.some((one) => !one.isServing() || (sharesLicense(one) && one.status()?.rollout !== undefined));
   };
 
   return {
@@ -46,7 +48,8 @@ export function groupsGrow(scene: Scene): Judge {
       const isAble = !(["server", "member", "move"] as const).some((scope) => world.calm.had(scope, span));
       if (!scene.judges("O2 a new machine waits for a place", isAble)) return;
       const isFull =
-        others.filter((one) => isLiving(one) || (!isKnownGone(one) && mayKeepItsPlace(one))).length >= most;
+        others.filter((one) => isLiving(one) || (!isKnownGone(one) && mayKeepItsPlace(one, isLicense ? by : null)))
+          .length >= most;
       if (scene.judges("O2 no dead machine keeps the place", !isFull, "dead-machine-keeps-place", [by, envoy]))
         scene.fail("O2", by, `keeps a new machine out of a group that has room; ${envoy.hostname}`);
     },

@@ -1,7 +1,7 @@
 /**
  * Finds a newcomer its place in the count of its token and in the license. A cloud ends machines without a word, and their
  * replacements must not wait for `envoys.forget_after`. So where a place is lacking, the ephemeral machine that has been
- * offline longest is forgotten early (EP-105).
+ * offline longest is forgotten early (EP-105). One whose record a rollout needs gives up only its place (EP-106).
  *
  * A bound can be exceeded: a forgotten machine is served if it comes back, and after an outage a bolt has the records of
  * ended machines beside those of their replacements. Then one machine gives way for each refusal, provided that this bolt
@@ -53,10 +53,16 @@ export function makePlace(
     isHere(room, envoy) && room.ephemeral.machines.get(envoy)?.pattern === token.pattern;
   const isSeated = (envoy: EnvoyId): boolean => holdsSeat(room, envoy);
   const freeing = [...room.ephemeral.deleting].filter(isSeated).length;
+  let kept: readonly EnvoyId[] | undefined;
+  const keptOf = (is: (envoy: EnvoyId) => boolean): number => (kept ??= keptForRollout(room, world)).filter(is).length;
   let vacant: number | undefined;
   const byToken = (freed: number): Refusal | null =>
-    whyNoRoom(room, token) && whyNoRoom(room, token, (vacant ??= placeless(room).filter(isOfToken).length) + freed);
-  const byLicense = (freed: number): Refusal | null => (hasSeat ? null : world.license.refusal(freeing + freed));
+    whyNoRoom(room, token) &&
+    whyNoRoom(room, token, (vacant ??= placeless(room).filter(isOfToken).length + keptOf(isOfToken)) + freed);
+  const byLicense = (freed: number): Refusal | null =>
+    hasSeat
+      ? null
+      : world.license.refusal(freeing + freed) && world.license.refusal(freeing + keptOf(isSeated) + freed);
   const noRoom = byToken(0);
   const noSeat = byLicense(0);
   const refusal = noRoom ?? noSeat;
@@ -83,6 +89,16 @@ export function makePlace(
 function placeless(room: EnvoysRoom): EnvoyId[] {
   const { deleting, offline } = room.ephemeral;
   return [...new Set([...deleting, ...[...offline].filter((envoy) => hasSignedOff(room, envoy))])];
+}
+
+/** The other offline machines that would give way but for a rollout, which may be halted for them until somebody acts. */
+function keptForRollout(room: EnvoysRoom, world: FleetWorld): EnvoyId[] {
+  const { deleting, offline } = room.ephemeral;
+  if (!isSettled(room, world)) return [];
+  return [...offline].filter((envoy) => {
+    if (deleting.has(envoy) || hasSignedOff(room, envoy) || !isOfflineEphemeral(room, envoy, world)) return false;
+    return room.deliveries.needs(envoy) || mayBeWatchedElsewhere(room, envoy, world);
+  });
 }
 
 /** Frees a seat for a newcomer at a peer whose license counts this bolt's machines too. The reply waits for the disk. */
