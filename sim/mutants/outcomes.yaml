@@ -28,8 +28,8 @@ outcomes:
     bug: Every machine is taken for one that was failing before the version.
     about: rollouts
     in: src/core/rooms/policy/rollouts/watch.ts
-    replace: return before === "failing" && baseline === null;
-    with: return baseline === null;
+    replace: return watch.before === "failing" && (watch.baseline === null
+    with: return (watch.baseline === null
   newcomer-gets-no-base:
     bug: A machine that enrolls during a rollout gets nothing until its wave.
     about: scaling

@@ -426,11 +426,16 @@ export const faultForms = [
       copies: z.enum(["one", "both"]).default("both").describe("Each of these files has a second copy."),
     },
   ),
-  form("resource-fails", onlyShown, "Applying a resource fails on these machines.", {
-    until,
-    envoys,
-    resource,
-  }),
+  form(
+    "resource-fails",
+    onlyShown,
+    "Applying a resource fails on these machines. The resource `state directory` stands for a full disk, on which every change fails too.",
+    {
+      until,
+      envoys,
+      resource,
+    },
+  ),
   form("lost-answer", lasting(ofMachine), "Answers of one kind get lost on their way to these agents.", {
     until,
     envoys,

@@ -1,4 +1,5 @@
 /** Checks what a scenario says about policies: the ids of resources, harms, and states of machines. */
+import { unsavedId } from "../../src/core/fleet-model/run.ts";
 import type { Complaint, Path } from "../../src/adapters/yaml/problem.ts";
 import { parsePattern } from "../../src/core/pattern/glob.ts";
 import { parseHostname } from "../../src/core/pattern/hostname.ts";
@@ -37,7 +38,8 @@ export function checkPolicies(scenario: Scenario, hostnames: Hostnames, complain
     if (!ids.includes(id)) complain(path, unknown("resource", id, ids.length > 0 ? ids : resourceIds));
   };
   for (const [at, step] of steps.entries()) {
-    if ("resource" in step) checkId(step.resource, ["steps", at, "resource"]);
+    const isFullDisk = "fault" in step && step.fault === "resource-fails" && step.resource === unsavedId;
+    if ("resource" in step && !isFullDisk) checkId(step.resource, ["steps", at, "resource"]);
     if ("do" in step && step.do === "publish" && (step.says ?? step.stacks) === undefined)
       complain(["steps", at], { message: "A publish needs stacks, a folder, or says, a text for the sample policy." });
     if ("do" in step && step.do === "publish" && step.stacks !== undefined && step.files !== undefined)

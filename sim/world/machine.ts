@@ -8,6 +8,7 @@ import type { DryRunReport } from "../../src/core/fleet-model/dry-run.ts";
 import {
   dependsOnText,
   runLimits,
+  unsavedId,
   type AppliedRun,
   type ResourceOutcome,
   type Run,
@@ -272,6 +273,10 @@ export class SimMachine {
       if (outcome.result !== "changed") failed.add(resource.id);
       outcomes.push({ id: resource.id, result: outcome.result, detail: outcome.detail });
     }
+    if (this.#breaks(unsavedId)) {
+      counts.failed++;
+      outcomes.push({ id: unsavedId, ...outcomeOf.broken });
+    }
     const result = { counts, outcomes: fitting(outcomes), error: null };
     this.isFailing = counts.failed > 0;
     const isSettled =
@@ -303,16 +308,12 @@ export class SimMachine {
   #applyResource(one: SimResource, catalog: readonly SimResource[], failed: ReadonlySet<string>): Outcome | null {
     const { id, wanted, resource, source } = one;
     if (resource.dependsOn.some((other) => failed.has(other))) return outcomeOf.skipped;
-    if (this.#broken.has(id)) {
-      this.#broken.get(id)?.();
-      this.#broken.set(id, undefined);
-      return outcomeOf.broken;
-    }
-    if (this.#lacks(source)) return outcomeOf.broken;
+    if (this.#breaks(id) || this.#lacks(source)) return outcomeOf.broken;
     const flake = this.#flakeOf(id);
     flake?.onFailure();
     if (flake !== undefined) return outcomeOf.flaked;
     const differs = this.stateOf(id) !== wanted;
+    if (differs && this.#broken.has(unsavedId)) return outcomeOf.broken;
     const lacksFact = one.isStrict && printsUnknown(resource, this.#host.hostname, this.facts);
     if (
       lacksFact ||
@@ -328,6 +329,13 @@ export class SimMachine {
     if (this.suffers("fails", id)) return outcomeOf.harmed;
     if (this.suffers("restarts", id)) return outcomeOf.restarted;
     return differs ? outcomeOf.changed : null;
+  }
+
+  #breaks(id: string): boolean {
+    if (!this.#broken.has(id)) return false;
+    this.#broken.get(id)?.();
+    this.#broken.set(id, undefined);
+    return true;
   }
 
   #put(id: string, state: State | undefined, catalog: readonly SimResource[]): void {

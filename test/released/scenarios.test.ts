@@ -14,6 +14,8 @@ import { git } from "./releases.ts";
 const leftOut = [
   // This expects a drain to wait for machines that are off and know another bolt. The changelog says that it does not.
   "found/fleet/a-bolt-is-not-called-drained-too-early.yaml",
+  // This expects a halt after an outage of the only server. The changelog says that the canary gets a retry.
+  "limits/an-outage-ends-during-a-trial.yaml",
   // These run releases before the last one, or expect what a bolt did only for their sake.
   "releases/",
   "found/membership/a-bolt-with-an-old-number-is-warned-of.yaml",

@@ -92,19 +92,20 @@ export const ordinary = {
     title: "an ephemeral machine that was killed can keep its replacement out",
     explanation:
       "A machine that your cloud kills cannot sign off. A new machine normally evicts it. But it keeps its place in " +
-      "the token's `--count` and in the license while a rollout needs its record, and for `envoys.forget_after` " +
-      "after its bolt was lost. In an `aggregate` license, so can a machine whose bolt has crashed within seconds " +
-      "of its sign-off, or was lost before the other bolts had fetched the list with that machine. Make the token " +
-      "and the license large enough for twice the group.",
+      "the token's `--count` and in the license for `envoys.forget_after` after its bolt was lost. In an " +
+      "`aggregate` license, so can a machine whose bolt has crashed within seconds of its sign-off, or was lost " +
+      "before the other bolts had fetched the list with that machine. While a rollout needs its record, its seat " +
+      "goes only to a new machine of its own bolt. Make the token and the license large enough for twice the group.",
     shownBy: ["enrollments"],
     oracles: ["O2", "P6"],
   },
   "outage-blamed-on-version": {
-    title: "an outage of the bolts can halt the rollout of a good version",
+    title: "an outage of the network can halt the rollout of a good version",
     explanation:
       "A machine that reaches no bolt after a new version takes the version back, to see whether that helps. If an " +
-      "outage of all bolts ends just then, it seems to have helped. The machine usually gets a retry. Otherwise the " +
-      "rollout halts until you run `vigocli rollout resume`.",
+      "outage ends just then, it seems to have helped. If the machine's own bolt was down, it grants a retry. After " +
+      "an outage of the network, a canary in its bake gets none, nor does any machine under a plan without budgets. " +
+      "No machine gets a second one. The rollout then halts until you run `vigocli rollout resume`.",
     shownBy: ["rollout"],
     oracles: ["R3"],
     pages: ["docs/reference/rollouts.md"],

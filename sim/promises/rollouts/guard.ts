@@ -1,7 +1,7 @@
 /**
  * The judge of the machine's own guard (docs/reference/rollouts.md). R1: a machine takes back a version that cuts it
  * off or makes it unhealthy, in time, and then refuses it. R4: it goes back for no other cause. R3: it blames a version
- * only truly. P3: once a version is taken back or aborted, nothing is left of what it added, except what has no
+ * only truly, and the outage of its own bolt halts nothing. P3: once a version is taken back or aborted, nothing is left of what it added, except what has no
  * inverse.
  */
 import { requestMs } from "../../../src/core/agent/delays.ts";
@@ -64,7 +64,9 @@ class Watched {
   /** When those began that have followed its start and the last word of any bolt. */
   trialsUs: number[] = [];
   /** The run that took the version back, while runs are of the catalog before it, and a bolt that was in reach then. */
-  back: { readonly atUs: number; readonly near: SimProcess | undefined } | null = null;
+  back: { readonly atUs: number; readonly near: SimProcess | undefined; readonly hadNoFault: boolean } | null = null;
+  /** Whether it has since blamed the version for an outage, and no halt for that has been judged. */
+  blamesOutage = false;
   isRefusing = false;
   /** When it was given the first of the guarded versions that it has had in a row. */
   guardedUs: number | null = null;
@@ -183,11 +185,13 @@ export class Guards implements Judge {
     if (spell?.before?.fingerprint === fingerprint) this.#judgeRemains(machine, spell);
     if (isBack) {
       if (back !== null) return;
-      watched.back = { atUs: this.#environment.nowUs, near: this.#boltInReach(machine, watched.heardUs) };
+      const hadNoFault = !machine.hasRefused && machine.runSeries.every(({ failedUs }) => failedUs === null);
+      watched.back = { atUs: this.#environment.nowUs, near: this.#boltInReach(machine, watched.heardUs), hadNoFault };
       if (!watched.isUnhealthy) this.#judgeTrial(machine, watched);
       return;
     }
     watched.back = null;
+    watched.blamesOutage = false;
     const { staged, guardedAfter = null } = machine.runSeries.at(-1)?.delivery ?? {};
     watched.isLate = guardedAfter !== null;
     watched.isUnhealthy =
@@ -222,6 +226,7 @@ export class Guards implements Judge {
     for (const [machine, watched] of this.#watched) {
       const { spell } = watched;
       const { envoy, hostname } = machine;
+      if (watched.blamesOutage) this.#judgeHalt(machine, watched);
       if (spell === null || !envoy.isUp() || !this.#isGuarded(machine, spell)) continue;
       const harm = envoy.machine.harms().find((one) => this.#isOverdue(machine, watched, spell, one));
       if (harm === undefined) continue;
@@ -269,7 +274,8 @@ export class Guards implements Judge {
     if (near !== undefined) fail(`for want of a bolt, though ${near.name} is in reach`);
   }
 
-  #judgeBlame(machine: MachineHistory, { back, heardUs, startedUs, isUnhealthy, spell, toldUs }: Watched): void {
+  #judgeBlame(machine: MachineHistory, watched: Watched): void {
+    const { back, heardUs, startedUs, isUnhealthy, spell, toldUs } = watched;
     if (isUnhealthy || spell === null) return;
     if (!this.#scene.judges("R3 a machine was not cut off", !this.#wasCutOff(machine, spell.sinceUs))) return;
     const fail = (text: string): void =>
@@ -280,12 +286,32 @@ export class Guards implements Judge {
       Math.min(heardUs > back.atUs ? heardUs : Infinity, this.#environment.nowUs) - Math.max(back.atUs, startedUs);
     const mostUs = Math.min(Math.max(spell.rollout.guardUs, toldUs), trialUsMax) + 2 * this.#roundUs();
     const hasOutlasted = triedUs > mostUs + 2 * this.#scene.scenario.bolts.checkin;
-    if (
-      this.#scene.judges("R3 an outage has outlasted the trial", hasOutlasted, "outage-blamed-on-version", [
-        machine.envoy,
-      ])
-    )
+    watched.blamesOutage = !hasOutlasted;
+    if (this.#scene.judges("R3 an outage has outlasted the trial", hasOutlasted))
       fail("for an outage that outlasted its trial");
+  }
+
+  /** A bolt that has come back during a machine's trial owes it a retry, unless the machine had a fault before. */
+  #judgeHalt({ envoy, hostname }: MachineHistory, watched: Watched): void {
+    const { back, spell } = watched;
+    if (back === null || spell === null) return;
+    const halt = [...spell.rollout.halts.values()].find(
+      ({ report, seenUs }) =>
+        report.why === "taken-back" &&
+        report.hostnames.some((one) => one === hostname) &&
+        Math.min(...seenUs.values()) > back.atUs,
+    );
+    if (halt === undefined) return;
+    watched.blamesOutage = false;
+    const server = this.#scene.world.processes.find(({ name }) => name === halt.report.bolt);
+    const upUs = server?.isServing() === true ? this.#environment.unchangedUs(server) : Infinity;
+    const isOwed = back.hadNoFault && upUs < Math.min(stated.justBackUs, this.#environment.nowUs - back.atUs);
+    if (this.#scene.judges("R3 a bolt knows of the outage", isOwed, "outage-blamed-on-version", [envoy]))
+      this.#scene.fail(
+        "R3",
+        server ?? null,
+        `halts ${spell.rollout.name} for its own outage; ${hostname} gets no retry`,
+      );
   }
 
   #judgeRemains(machine: MachineHistory, spell: Spell): void {

@@ -6,6 +6,7 @@
 import { isServed, type AgentReply, type AgentRequest, type CheckIn } from "../../../src/core/fleet-model/agent.ts";
 import type { Run } from "../../../src/core/fleet-model/run.ts";
 import { failedIn } from "../../../src/core/fleet-model/run-series.ts";
+import type { Disturbance } from "../../world/calm.ts";
 import type { SimProcess } from "../../world/process.ts";
 import type { Scene } from "../judge.ts";
 import type { MachineHistory } from "../machines/machine-history.ts";
@@ -50,6 +51,8 @@ export class HarmBound {
   #reverts = 0;
   #mayHaveRunWell = false;
   #mayHaveReached = false;
+  /** Whether its bolt had only just come back from an outage when it heard of a revert. */
+  #mayBlameOutage = false;
   /** Its last request of any kind, and its last check-in that was served. */
   #heardUs: number;
   #servedUs: number;
@@ -76,6 +79,11 @@ export class HarmBound {
     this.#heardUs = this.#nowUs;
     this.#hasSignedOff ||= reply.type === "left";
     this.#mayHaveReached ||= bakeShare * (this.#nowUs - this.givenUs) < this.rollout.guardUs;
+    const isRefusal =
+      request.type === "report"
+        ? request.run.refusedPolicy !== undefined
+        : "isTakenBack" in request && request.isTakenBack === true;
+    this.#mayBlameOutage ||= isRefusal && this.state !== "failing" && this.#isBoltJustBack();
     if (request.type === "report" && reply.type === "noted") return this.#onRun(request.run);
     if (request.type === "check-in" && isServed(reply)) this.#onCheckIn(request);
     return true;
@@ -221,11 +229,18 @@ export class HarmBound {
     if (state === "refuses") return;
     this.#enter("refuses");
     if (state !== "failing") this.#spells++;
-    if (!rollout.hasBudgets) this.offense ??= "refuses it";
     if (++this.#reverts > 1) this.offense ??= "has reverted it again";
+    if (this.#mayBlameOutage) return;
+    if (!rollout.hasBudgets) this.offense ??= "refuses it";
     if (!this.#mayHaveReached) this.offense ??= "has reverted it without having reached its bolt";
     if (rollout.canaries.includes(machine.hostname) && !this.#mayHaveBaked())
       this.offense ??= "has reverted it as a baking canary";
+  }
+
+  #isBoltJustBack(): boolean {
+    const isOwnPause = ({ server, cause }: Disturbance): boolean => server === this.server.name && cause === "pause";
+    const backUs = Math.max(this.#listeningUs, this.#nowUs - this.#scene.world.calm.clearForUs("links", isOwnPause));
+    return backUs > this.givenUs && bakeShare * (this.#nowUs - backUs) < 2 * this.#checkinUs + stated.justBackUs;
   }
 
   #enter(state: HarmBound["state"]): void {

@@ -12,6 +12,7 @@ import type { MachineHistory } from "../machines/machine-history.ts";
 import type { RunSeries } from "../machines/run-series.ts";
 import { bakeUsOf, budgetOf, stated, waveOf } from "./plan-twin.ts";
 import { ordersFor } from "../pauses/orders.ts";
+import { unsavedId } from "../../../src/core/fleet-model/run.ts";
 import { wholeRun } from "../../../src/core/fleet-model/run-series.ts";
 import type { Suffered } from "../../world/harms.ts";
 
@@ -170,6 +171,7 @@ export class Rollout {
     // A machine that has since run an earlier candidate well has no old failures.
     const between = machine.runSeries.filter(({ sinceUs }) => sinceUs >= leftUs && sinceUs < (own[0]?.sinceUs ?? 0));
     if (between.some(({ failingSinceUs }) => failingSinceUs === null)) return false;
+    if ((before?.failing.get(unsavedId) ?? Infinity) < recentUs) return true;
     return own.every(({ everFailed }) =>
       [...everFailed].every((id) => (before?.failing.get(id) ?? Infinity) < recentUs),
     );
@@ -185,7 +187,7 @@ export class Rollout {
     const { service } = machine;
     if (before === undefined || !series?.delivery || service === null || !this.#isBefore(machine, before)) return false;
     const isSeen = service.sinceUs < series.delivery.atUs - 2 * this.#scene.scenario.bolts.checkin;
-    if (!isSeen || before.everFailed.has(wholeRun) || machine.hasRefused) return false;
+    if (!isSeen || hidesNewFailures(before) || machine.hasRefused) return false;
     return kind === "cuts-off" || (series.failing.has(shownIn) && !before.everFailed.has(shownIn));
   }
 
@@ -198,7 +200,7 @@ export class Rollout {
     if (last === undefined || machine.runSeries.every(({ failedUs }) => failedUs === null)) return new Set();
     if (steadyUs < 2 * this.#scene.scenario.bolts.checkin || machine.refusingSinceUs !== null) return null;
     if (this.wasFailing(machine) === false) return new Set();
-    const isKnown = this.#isBefore(machine, last) && !last.everFailed.has(wholeRun) && !machine.hasRefused;
+    const isKnown = this.#isBefore(machine, last) && !hidesNewFailures(last) && !machine.hasRefused;
     return isKnown ? last.everFailed : null;
   }
 
@@ -311,4 +313,9 @@ export class Rollout {
       ({ request }) => "bolt" in request && [id, name].includes(`${request.bolt}`),
     );
   }
+}
+
+/** After runs that have failed as a whole, or on a full disk, no failure can be told to be new. */
+function hidesNewFailures({ everFailed }: RunSeries): boolean {
+  return everFailed.has(wholeRun) || everFailed.has(unsavedId);
 }

@@ -3,6 +3,7 @@
  * room decides what each machine gets, and the envoys room answers the check-in.
  */
 import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
+import type { Micros } from "../kernel/time.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { LivePolicy } from "../policy/live.ts";
 import type { Act, Stage } from "../roster/rollout-rows.ts";
@@ -87,6 +88,8 @@ export interface OwnMachines {
   all(): EnvoyId[];
   /** Whether an operator has taken a watched machine out of the fleet here. A ban leaves no record. */
   isRemoved(envoy: EnvoyId): boolean;
+  /** When this bolt last started, or went on after standing still. */
+  listensSince(): Micros;
   /** False for one that has come from another bolt. */
   hasEnrolledHere(envoy: EnvoyId): boolean;
   /** The ids of the resources that failed in its last run; null if none did, or this bolt does not know them all. */

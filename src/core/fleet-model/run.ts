@@ -20,6 +20,8 @@ export const dependsOnText = "depends on";
 
 /** The id of the failure by which a run says that its agent refuses a version. */
 export const refusalId = "policy";
+/** The id of the failure by which a run says that its agent can save nothing, as on a full disk. */
+export const unsavedId = "state directory";
 
 export interface RunCounts {
   readonly ok: number;

@@ -69,7 +69,7 @@ export interface WaveCounts {
   /** Those with any trouble but silence, and the silent ones. Both include those that are only suspect. */
   readonly failed: number;
   readonly silent: number;
-  /** Those that nobody waits for: offline before they were given it, or failing before in unknown resources. */
+  /** Those that nobody waits for: offline before they were given it, or failing before in unknown resources or with a full disk. */
   readonly off: number;
   readonly failingBefore: number;
   /** Those that are held, or frozen without it; left out without any. */

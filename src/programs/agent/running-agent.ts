@@ -2,7 +2,7 @@
  * The part that `vigo enroll` and `vigo run` share: opens state directory and key, starts the core over real
  * connections, and stops everything in order. Each command decides itself how long the agent runs.
  */
-import { withFailure, type AppliedRun, type AwaitedFile } from "../../core/fleet-model/run.ts";
+import { unsavedId, withFailure, type AppliedRun, type AwaitedFile } from "../../core/fleet-model/run.ts";
 import type { Hindrance } from "../../core/fleet-model/upgrade.ts";
 import { isServed, type AgentReply } from "../../core/fleet-model/agent.ts";
 import type { AgentBoot, EnrollmentSettings, RefusedPolicy, SavedWork } from "../../core/agent/machine.ts";
@@ -244,7 +244,7 @@ function withUnsaved(applied: AppliedRun, { unsaved, folder }: StateDir): Applie
   const refusal = unsaved.catchUp();
   if (refusal === null) return applied;
   const next = refusal.next ?? `df -h ${quoted(folder)}`;
-  return withFailure(applied, "state directory", `${refusal.code}: ${refusal.message} Next: ${next}`);
+  return withFailure(applied, unsavedId, `${refusal.code}: ${refusal.message} Next: ${next}`);
 }
 
 /**

@@ -13,7 +13,7 @@ import { wavesOverTolerance } from "./gate.ts";
 import { conditionBy, hasLastRun, hasRunBase } from "./offer.ts";
 import { judgeRefusing } from "./retries.ts";
 import type { Scene } from "./rollout.ts";
-import { onFailing, onRefusing, onRunningWell, onSilent, quotable } from "./suspects.ts";
+import { mayBlameOutage, onFailing, onRefusing, onRunningWell, onSilent, quotable } from "./suspects.ts";
 import {
   beginBake,
   endDoubt,
@@ -101,7 +101,8 @@ function judgeByCheckIn(scene: Scene, watch: Watch, machine: RolloutMachine, det
   if (details.isTakenBack) {
     // Its report may have gone to another bolt, or have named an earlier candidate with the same catalog. But runs that
     // are on their way have to come first: one from before the revert would pass for the retry.
-    if (details.owesReport === undefined || !scene.rollout.hasBudgets) onRefusing(scene, watch);
+    const mayRetry = scene.rollout.hasBudgets || mayBlameOutage(scene, watch);
+    if (details.owesReport === undefined || !mayRetry) onRefusing(scene, watch);
     return;
   }
   if (!hasLastRun(machine, details) || mayOweReport(scene, watch, machine, details)) return;
@@ -232,7 +233,7 @@ function onRunOfCandidate(scene: Scene, watch: Watch, run: Run, before: Health):
   const isFirst = before.fingerprint !== run.fingerprint || watch.firstBoot === "begun";
   onRunningWell(scene, watch);
   const started = run.outcomes.find(({ id, result }) => result === "changed" && id.startsWith("service "));
-  const wasSteady = watch.before === "well" || watch.baseline?.isDrifting === false;
+  const wasSteady = watch.before === "well" || (watch.baseline?.isDrifting === false && !isExempt(watch));
   if (started === undefined || isFirst || !wasSteady) return;
   if (watch.restarts + 1 < restartsMax) return countRestart(room.state, watch, world.now);
   markHarmed(room.state, watch, run.fingerprint);

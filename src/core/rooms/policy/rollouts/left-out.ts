@@ -3,6 +3,7 @@
  * version, and whether its failure is new. So each bolt stores a short list at the finish, and a bolt that is asked for
  * the status fetches the lists of the others once.
  */
+import { refusalId } from "../../../fleet-model/run.ts";
 import { append, firstTexts } from "../../../kernel/collections.ts";
 import type { BoltId, EnvoyId, RowId } from "../../../kernel/id.ts";
 import type { Hostname } from "../../../pattern/hostname.ts";
@@ -22,6 +23,7 @@ import { whyGone } from "../../spanner/gone-bolts.ts";
 import { allBolts } from "./gate.ts";
 import type { RolloutsRoom, RolloutsState } from "./state.ts";
 import { failureOf, isAway, refusalOf, troubleOf, type Watch } from "./watch-state.ts";
+import { failsAnew, hadFullDisk } from "./watch.ts";
 
 type Named = MissingMachines["first"][number];
 
@@ -57,7 +59,8 @@ export function listMissing(room: RolloutsRoom, world: PolicyWorld): MissingMach
   return isOutdated && all.size === 0 ? null : { machines: all.size, first: firstOf(all.values()) };
 }
 
-function whyUnwell(watch: Watch, { machines }: RolloutsRoom): MissingReason | null {
+function whyUnwell(watch: Watch, room: RolloutsRoom): MissingReason | null {
+  const { machines } = room;
   const { envoy, past, appliedAt } = watch;
   const machine = machines.get(envoy);
   if (watch.phase.is === "lost" && past.hasLeftWell) return null;
@@ -66,6 +69,8 @@ function whyUnwell(watch: Watch, { machines }: RolloutsRoom): MissingReason | nu
   if (refusalOf(watch) !== null) return "refuses";
   if (machine.isOffline || isAway(watch)) return "silent";
   if (failureOf(watch) !== null || troubleOf(watch) === "restarting") return "failing";
+  if (hadFullDisk(watch) && failsAnew(machine, watch, { room }))
+    return machines.failedResources(envoy)?.includes(refusalId) === true ? "refuses" : "failing";
   return appliedAt === null ? "pending" : null;
 }
 

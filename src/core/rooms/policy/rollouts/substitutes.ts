@@ -13,7 +13,7 @@ import type { Scene } from "./rollout.ts";
 import { standIn } from "./marks.ts";
 import { revive } from "./transitions.ts";
 import type { Watch } from "./watch-state.ts";
-import { baselineFrom, isBaking } from "./watch.ts";
+import { baselineFrom, isBaking, isExempt } from "./watch.ts";
 
 type Lost = Pick<Watch, "hostname" | "role">;
 
@@ -72,15 +72,15 @@ function isAlike({ rollout }: Scene, { hostname, role }: Lost, lost: Lost): bool
   );
 }
 
-/** A replacement is fit once it has run the base. A machine that fails there in unknown resources could not be judged. */
+/** A replacement is fit once it has run the base. One that is exempt there could not be judged. */
 function isFit(scene: Scene, machine: RolloutMachine, lost: Lost): boolean {
   const { envoy, hostname, isOffline, health } = machine;
   const waiter = scene.room.state.waiters.get(envoy);
   if (isOffline || waiter === undefined || !isAlike(scene, waiter, lost)) return false;
   // After a restart of the bolt a dead machine may seem online, which must not end a halt.
   if (scene.orders.halts.length > 0 && waiter.isHeard !== true) return false;
-  const isUnknown =
-    isFailing(health.status) && baselineFrom(scene.room.machines.failedResources(envoy), health) === null;
+  const baseline = baselineFrom(scene.room.machines.failedResources(envoy), health);
+  const isUnknown = isFailing(health.status) && isExempt({ before: "failing", baseline });
   const owesRun = health.lastNumber === 0 && (scene.rollout.base?.fingerprintFor(hostname) ?? "") !== "";
   return !isUnknown && !owesRun && !scene.world.pauses().isPaused(machine);
 }

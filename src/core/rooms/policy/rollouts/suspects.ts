@@ -13,7 +13,7 @@
  */
 import { invariant } from "../../../kernel/assert.ts";
 import { cover } from "../../../kernel/coverage.ts";
-import type { Micros } from "../../../kernel/time.ts";
+import { secondUs, type Micros } from "../../../kernel/time.ts";
 import { budgets } from "../../../policy/plan.ts";
 import { quickRepeatsUs } from "../../../fleet-model/quick-repeats.ts";
 import type { Scene } from "./rollout.ts";
@@ -29,10 +29,12 @@ import {
   passRun,
 } from "./transitions.ts";
 import { failureOf, isAway, refusalOf, troubleOf, type Watch } from "./watch-state.ts";
-import { isExcused, isExempt, wasHurtEarlier } from "./watch.ts";
+import { hadFullDisk, isExcused, isExempt, wasHurtEarlier } from "./watch.ts";
 
 /** The characters of a failure that a halt quotes. */
 const detailMax = 600;
+/** After a bolt's outage, its agents find it within one interval. The rest is for the run that reports a refusal. */
+const foundWithin = { checkins: 2, moreUs: 60 * secondUs } as const;
 
 /** The budget that a machine counts against; null if it is not suspect. */
 export function suspicionAbout(watch: Watch, scene: Scene): Suspicion | null {
@@ -97,13 +99,25 @@ export function onRunningWell({ room, world }: Scene, watch: Watch): void {
   passRun(room.state, watch, world.now);
 }
 
-/** The machine says that it does not run the candidate. That counts also if it was failing before. */
+/**
+ * Whether this bolt's own outage may have made the machine revert (WV-140). An agent that has lost contact goes back on trial, and
+ * blames the version if a bolt answers just then. One whose last run has failed has a reason of its own.
+ */
+export function mayBlameOutage({ room, world }: Scene, watch: Watch): boolean {
+  const since = room.machines.listensSince();
+  const isJustBack = world.now - since < foundWithin.checkins * world.config.checkinUs + foundWithin.moreUs;
+  return isJustBack && (watch.givenAt ?? -Infinity) < since && failureOf(watch) === null;
+}
+
+/** The machine says that it does not run the candidate. That counts also if it was failing before, but for a full disk. */
 export function onRefusing(scene: Scene, watch: Watch, detail = ""): void {
   const { room, rollout, world } = scene;
   const { hasReached, hasBaked, hasRefused } = watch.past;
+  if (hadFullDisk(watch)) return loseHealth(room.state, watch);
   if (refusalOf(watch) === null) {
     const isBakingCanary = rollout.isCanary(watch.standsFor ?? watch.hostname) && !hasBaked;
-    const mayRetry = rollout.hasBudgets && hasReached && !hasRefused && !isBakingCanary && watch.phase.is !== "failed";
+    const isDoubtful = mayBlameOutage(scene, watch) || (rollout.hasBudgets && hasReached && !isBakingCanary);
+    const mayRetry = isDoubtful && !hasRefused && watch.phase.is !== "failed";
     beginRefusal(room.state, watch, mayRetry ? "granted" : "spent", world.now, quotable(detail));
   }
   if (refusalOf(watch)?.retry === "spent") becomeFailed(room.state, watch, "taken-back", quotable(detail));

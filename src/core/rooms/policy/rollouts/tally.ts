@@ -1,6 +1,5 @@
 /** Goes through this bolt's machines in a rollout: judges those that are watched, and counts all by their waves. */
 import type { RolloutMachine } from "../../../fleet-model/rollout.ts";
-import { isFailing } from "../../../fleet-model/run.ts";
 import type { EnvoyId } from "../../../kernel/id.ts";
 import { cover } from "../../../kernel/coverage.ts";
 import type { Hostname } from "../../../pattern/hostname.ts";
@@ -21,7 +20,7 @@ import { onSilent, suspicionAbout } from "./suspects.ts";
 import { markAwaited } from "./marks.ts";
 import { comeBack, miss } from "./transitions.ts";
 import { failureOf, isAway, isHealthy, refusalOf, troubleOf, type Watch } from "./watch-state.ts";
-import { isAwaited, isBaking, isExcused, isExempt, isInRole } from "./watch.ts";
+import { failsAnew, isAwaited, isBaking, isExcused, isExempt, isInRole } from "./watch.ts";
 
 /** A machine that has left this bolt is silent once no other has had it for so many check-in intervals. */
 const missedMax = 4;
@@ -118,7 +117,7 @@ function fillPlaces(scene: Scene, { canaries, retired }: Tally): void {
   for (const watch of state.watches.values()) {
     if (watch.standsFor === null || watch.wave === null) continue;
     const isOver = isExcused(watch, scene) && refusalOf(watch) === null;
-    set(watch.standsFor, isOver ? "excused" : canaryState(watch, machines.get(watch.envoy)));
+    set(watch.standsFor, isOver ? "excused" : canaryState(scene, watch, machines.get(watch.envoy)));
   }
   for (const { envoy, hostname, standsFor, past } of retired) {
     if (state.roles.pending.has(envoy)) set(hostname, "waiting");
@@ -144,7 +143,7 @@ function countWatch(scene: Scene, watch: Watch, machine: RolloutMachine | undefi
   tally.isBooting ||= isBooting;
   markAwaited(watch, (holdsWave || (isBooting && !isTroubled)) && machine !== undefined, scene.world.now);
   if (isOverdue(watch, scene)) tally.overdue.push(watch.hostname);
-  if (scene.rollout.isCanary(watch.hostname)) tally.canaries.set(watch.hostname, canaryState(watch, machine));
+  if (scene.rollout.isCanary(watch.hostname)) tally.canaries.set(watch.hostname, canaryState(scene, watch, machine));
 }
 
 function countWaiter(scene: Scene, envoy: EnvoyId, waiter: Waiter, pauses: PausesView, tally: Tally): void {
@@ -188,12 +187,12 @@ function count(counts: Counts, watch: Watch, suspicion: Suspicion | null, isTrou
   if (isTroubled) counts.troubled++;
 }
 
-function canaryState(watch: Watch, machine: RolloutMachine | undefined): CanaryState {
+function canaryState(scene: Scene, watch: Watch, machine: RolloutMachine | undefined): CanaryState {
   if (isHealthy(watch)) return "healthy";
   if (troubleOf(watch) !== null) return "troubled";
   // A canary that has baked this catalog for an earlier candidate has a budget for silence, but cannot test this one.
   if (isAway(watch)) return "unfit";
-  const isUnwell = machine?.isOffline !== false || (watch.appliedAt !== null && isFailing(machine.health.status));
+  const isUnwell = machine?.isOffline !== false || (watch.appliedAt !== null && failsAnew(machine, watch, scene));
   return isExempt(watch) && isUnwell ? "unfit" : "baking";
 }
 

@@ -1,7 +1,7 @@
 /** What a watch says of its machine: whether it is judged, by what, and whether its wave waits. Nothing here changes state. */
 import type { RolloutMachine } from "../../../fleet-model/rollout.ts";
 import { wholeRun } from "../../../fleet-model/run-series.ts";
-import { isFailing, type Health } from "../../../fleet-model/run.ts";
+import { isFailing, unsavedId, type Health } from "../../../fleet-model/run.ts";
 import type { Rollout, Scene } from "./rollout.ts";
 import { isAway, isHealthy, refusalOf, troubleOf, type Baseline, type Watch } from "./watch-state.ts";
 
@@ -29,9 +29,14 @@ export function baselineFrom(failed: readonly string[] | null, { changedInRow }:
   return failed.join().length > baselineMax ? null : { failed, isDrifting: changedInRow >= driftingAfter };
 }
 
-/** Whether a machine was failing before, and this bolt does not know in what. Only a refusal of it counts (WV-108). */
-export function isExempt({ before, baseline }: Pick<Watch, "before" | "baseline">): boolean {
-  return before === "failing" && baseline === null;
+/** Whether a machine was failing before, and this bolt cannot tell a new failure from that. Nobody waits for it (WV-108). */
+export function isExempt(watch: Pick<Watch, "before" | "baseline">): boolean {
+  return watch.before === "failing" && (watch.baseline === null || hadFullDisk(watch));
+}
+
+/** Any change may fail on such a machine, and a `health` resource with it. So not even its refusal counts. */
+export function hadFullDisk({ baseline }: Pick<Watch, "baseline">): boolean {
+  return baseline?.failed.includes(unsavedId) === true;
 }
 
 /** Whether all these resources failed on the base too. */

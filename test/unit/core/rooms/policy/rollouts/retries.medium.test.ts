@@ -35,6 +35,61 @@ test.each([
   expect(run.bolt("b1").rolloutStatus()?.state).toBe(state);
 });
 
+const outage = (fault: string, at = 50): string => `{at: ${at}s, fault: ${fault}, bolt: b1, until: ${at + 55}s}`;
+
+function playCanary(
+  plan: string,
+  harm: string,
+  steps: readonly string[],
+  first = "canaries: 1",
+): ReturnType<typeof playLines> {
+  return playLines([
+    "name: a canary",
+    "bolts: {count: 1, checkin: 10s, each: {b1: {standalone: true}}}",
+    "settle: 6m",
+    "steps:",
+    `  - {at: 1s, do: enroll, on: b1, envoys: 2, hostname: "web{n}.b1.example.com"}`,
+    `  - {at: 2s, ${version(1)}}`,
+    `  - {at: 40s, ${version(2)}, plan: {waves: [{${first}}, rest], bake: 1m, guard: 30s, ${plan}},`,
+    harm === "" ? "     }" : `     harm: {${harm}, resource: file /etc/site.conf, contains: listen 2;}}`,
+    ...steps.map((step) => `  - ${step}`),
+  ]);
+}
+
+test.each([
+  { when: "is stopped", steps: [outage("stop")] },
+  { when: "loses power", steps: [outage("power-cut")] },
+  { when: "stands still", steps: [outage("pause")] },
+  { when: "is stopped under a strict plan", steps: [outage("stop")], plan: "tolerate: 0" },
+  { when: "misses the first report", steps: [outage("crash", 41)] },
+  { when: "misses the first report under a strict plan", steps: [outage("crash", 41)], plan: "tolerate: 0" },
+])("WV-140 a good version finishes although its canary blames it, if the bolt $when", (row) => {
+  const { violations, run } = playCanary(row.plan ?? "budgets: true", "", row.steps);
+  expect(violations).toEqual([]);
+  expect(run.world.envoys.some(({ machine }) => machine.hasUndone)).toBe(true);
+  expect(run.bolt("b1").rolloutStatus()?.state).toBe("finished");
+});
+
+test.each([
+  { harm: "does: cuts-off", steps: [outage("stop")], tries: 2 },
+  { harm: "does: cuts-off", steps: ["{at: 25s, fault: restart, bolt: b1}"], tries: 1 },
+  { harm: unhealthy, steps: [outage("stop")], tries: 1 },
+  { harm: unhealthy, steps: [outage("stop")], plan: "tolerate: 0", tries: 1 },
+])("WV-140 a bad version halts after $tries tries of its canary: $harm, $steps", (row) => {
+  const { violations, run } = playCanary(row.plan ?? "budgets: true", row.harm, row.steps);
+  expect(violations).toEqual([]);
+  expect(run.world.envoys.flatMap(({ machine }) => machine.harmLog())).toHaveLength(row.tries);
+  expect(run.bolt("b1").rolloutStatus()?.state).toBe("halted");
+});
+
+test("WV-108 a machine whose disk was full halts nothing by its revert", () => {
+  const full = `{at: 25s, fault: resource-fails, envoys: ${host}, resource: state directory, until: 55s}`;
+  const { violations, run } = playCanary("budgets: true", `${unhealthy}, envoys: ${host}`, [full], `match: [${host}]`);
+  expect(violations).toEqual([]);
+  expect(run.bolt("b1").rolloutStatus()).toMatchObject({ state: "finished", halts: [] });
+  expect(run.world.envoys.find(({ hostname }) => hostname === host)?.work?.guard?.phase).toBe("refusing");
+});
+
 test("a machine that has to keep a signed candidate gets a guard for it, although a halt offers it the base", () => {
   const { run } = playLines([
     "name: a crash before the stamp is saved",

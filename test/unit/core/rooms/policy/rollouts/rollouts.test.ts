@@ -1,6 +1,7 @@
 /** The rules of rollouts, one story each. Seeded scenarios try them together, under faults. */
 import { expect, test } from "vitest";
 import { firstPlacement } from "../../../../../../src/core/fleet-model/placement.ts";
+import { refusalId, unsavedId } from "../../../../../../src/core/fleet-model/run.ts";
 import { required } from "../../../../../../src/core/kernel/assert.ts";
 import { encodePolicy } from "../../../../../../src/core/policy/codec.ts";
 import type { PublishOptions } from "../../../../../../src/core/protocol/policy.ts";
@@ -238,6 +239,41 @@ test("WV-108 a machine that was failing before halts nothing, also at its next b
   fleet.move("a", "east");
   fleet.pass(8);
   expect(fleet.status("east")).toMatchObject({ state: "finished", halts: [] });
+});
+
+/** The disk of a is full, and version "new" begins with it. */
+function withFullDisk(does: ReturnType<typeof failsOn>, plan = inOrder, names = ["a", "b"]): RolloutHarness {
+  const fleet = new RolloutHarness({ west: names });
+  Object.assign(fleet.machine("a"), { broken: unsavedId, does });
+  fleet.pass(1);
+  fleet.publish("west", "new", plan);
+  return fleet;
+}
+
+test("WV-108 a machine whose disk was full halts nothing, and the result names it", () => {
+  const fleet = withFullDisk(failsOn("new"));
+  fleet.pass(12);
+  expect(fleet.status("west")).toMatchObject({ state: "finished", halts: [] });
+  expect(fleet.status("west").missing?.first).toEqual([{ hostname: hostOf("a"), why: "failing" }]);
+  const reverting = withFullDisk(failsOn("new"));
+  const machine = reverting.machine("a");
+  const base = machine.fingerprint;
+  reverting.pass(1);
+  machine.takeBack(base, 1);
+  machine.broken = refusalId;
+  reverting.pass(12);
+  expect(reverting.status("west").missing?.first).toEqual([{ hostname: hostOf("a"), why: "refuses" }]);
+});
+
+test("WV-108 a canary whose disk was full passes if the version works there, and else holds the rollout", () => {
+  const works = withFullDisk(() => "well", planOf(oneCanary), ["a"]);
+  works.pass(2);
+  expect(works.status("west").unfitCanaries).toEqual([]);
+  works.pass(10);
+  expect(works.status("west").state).toBe("finished");
+  const fails = withFullDisk(failsOn("new"), planOf(oneCanary), ["a"]);
+  fails.pass(12);
+  expect(fails.status("west")).toMatchObject({ state: "running", halts: [], unfitCanaries: [hostOf("a")] });
 });
 
 test("WV-108 a machine that fails on a version which its bolt has lost was failing before", () => {
