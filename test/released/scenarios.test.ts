@@ -16,6 +16,8 @@ const leftOut = [
   "found/fleet/a-bolt-is-not-called-drained-too-early.yaml",
   // This expects the answer to a publish before a slow standby has its row.
   "standby/publish-just-before-the-loss.yaml",
+  // This expects a halt after an outage of the only server. The changelog says that the canary gets a retry.
+  "limits/an-outage-ends-during-a-trial.yaml",
   // These run releases before the last one, or expect what a bolt did only for their sake.
   "releases/",
   "found/membership/a-bolt-with-an-old-number-is-warned-of.yaml",

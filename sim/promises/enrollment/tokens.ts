@@ -14,9 +14,11 @@ import { areInTouch } from "../members/bolt-views.ts";
 import { askedBy, heardBy, mayBeCut, mayHaveForgotten, type GroundTruth } from "./ground-truth.ts";
 import { mayBeInherited, type MadeToken } from "./kept-tokens.ts";
 import { idOf, type Admission, type Applicant } from "./applicants.ts";
+import { mostKeptOffline } from "../ephemeral/kept-offline.ts";
 import type { Enroll } from "../machines/key-history.ts";
 import type { News } from "./news.ts";
 import { idDigits, isEphemeralPattern, nameWithId } from "../../../src/core/pattern/ephemeral.ts";
+import { vacantAt } from "../../world/confirmations.ts";
 
 /** A restored bolt gets back each use of a token for at most this many machines. */
 const exactUsesMax = 100;
@@ -105,7 +107,7 @@ export class Tokens {
     }
   }
 
-  /** The bolts that have to know a revocation: all that its answer does not name. */
+  /** The bolts that have to know a revocation: all that its answer does not name, unless they are vacant. */
   #toldOf(sent: SentRequest, unheard: readonly string[]): SimProcess[] {
     const { scene } = this.#truth;
     const { to } = sent;
@@ -116,7 +118,8 @@ export class Tokens {
     });
     if (unnamed !== undefined)
       scene.fail("P6", to, `revokes a token, and does not say that ${unnamed.name} was not told`);
-    return [to, ...askedBy(scene, sent, unheard).filter((one) => one !== to)];
+    const vacant = vacantAt(to);
+    return [to, ...askedBy(scene, sent, unheard).filter((one) => one !== to && !vacant.includes(one.id))];
   }
 
   /** A request that is given up for one with another token may have been carried out all the same. */
@@ -304,7 +307,8 @@ export class Tokens {
 
   #judgeCount(token: Token, owner: SimProcess, sinceUs: number, fail: (what: string) => void): void {
     const { scene } = this.#truth;
-    const { count } = token.signed.message;
+    const { message } = token.signed;
+    const count = message.count + (isEphemeralPattern(message.pattern) ? mostKeptOffline(scene, owner) : 0);
     if (token.uses.length <= count) return;
     const lasting = this.lastingUses(token);
     if (!lasting.some((use) => use === token.uses.at(-1))) return;

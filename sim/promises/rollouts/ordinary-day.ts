@@ -85,6 +85,8 @@ export class OrdinaryDay implements RolloutJudge {
       account.judgedHalts.add(`${bolt} ${wallMs}`);
       if (why !== "silent" || !this.#wasOverLately(account)) fail(`is halted as ${why}`, `for ${hostnames.join(", ")}`);
     }
+    // R2 judges whether machines keep a rival.
+    if (brief.disputedOn !== undefined) account.heldUs = loop.nowUs;
     const shown = this.#shown.get(server);
     if (shown?.rollout !== rollout || shown.wave < brief.wave)
       return void this.#shown.set(server, { rollout, wave: brief.wave, sinceUs: loop.nowUs });
