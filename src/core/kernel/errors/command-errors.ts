@@ -101,8 +101,13 @@ export const commandErrors = {
   ],
   REVOKE_INCOMPLETE: [
     "partial",
-    "The token is revoked, but something that was made with it may still be valid.",
+    "The token is revoked, but another server has one of that name, or something that was made with it may still be valid.",
     "see to what the command lists, then run it again",
+  ],
+  MACHINES_SILENT: [
+    "partial",
+    "A version without waves is published, and machines that were online fell silent without reporting it.",
+    "vigocli envoys list --reachability offline",
   ],
   ORDER_UNCONFIRMED: [
     "partial",
