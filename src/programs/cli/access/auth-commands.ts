@@ -146,6 +146,11 @@ function addRevoke(group: Command, host: CliHost): void {
     const isLeft = made.some(({ state, why }) => state === "valid" || why !== null) || gaps.length > 0;
     const left = `${signIns ? "The person is signed out, but something that they made" : "The token is revoked, but something that was made with it"} may still be valid.`;
     if (cascade && isLeft && !dryRun) throw new Refused(incomplete(info.name, left));
+    const elsewhere = made.filter(({ kind, name: own }) => kind === "access-token" && own === info.name);
+    const servers = elsewhere.map(({ boltName }) => boltName).join(", ");
+    const kept = `The token is revoked here, but ${info.name} still has a token at ${servers}.`;
+    if (elsewhere.length > 0 && !dryRun)
+      throw new Refused({ ...incomplete(info.name, kept), next: `repeat this command at ${servers}` });
   });
 }
 

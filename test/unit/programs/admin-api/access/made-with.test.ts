@@ -158,7 +158,11 @@ test("what the name has at another bolt is named and left, and a bolt that is aw
   harness.run(1_000);
   expect(await east.made({ cascade: true })).toEqual(["valid alice at west", "valid kept at west"]);
   expect(await east.cli("auth token revoke alice --cascade --yes")).toMatchObject({ code: 3 });
+  const plain = await east.cli("auth token revoke alice --yes");
+  expect(`${plain.code} ${plain.err}`).toMatch(/^3 .*alice still has a token at west/su);
+  expect(await east.cli("auth token revoke alice --dry-run")).toMatchObject({ code: 0 });
   await west.revoke({ cascade: true });
+  expect(await east.cli("auth token revoke alice --yes")).toMatchObject({ code: 0 });
   expect(await east.made()).toEqual([]);
   harness.setLink(east.bolt, west.bolt, false);
   expect((await east.revoke()).gaps).toEqual([expect.stringMatching(/^west did not answer/u)]);
