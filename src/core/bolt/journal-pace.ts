@@ -1,17 +1,19 @@
 /**
- * Rate limits for the journal entries that anybody can cause: refusals, events, and what viewers do (JO-5). Entries
- * over a limit are only counted, and one later entry reports the counts, so that a flood neither fills the disk nor
- * pushes operators' orders out of the journal.
+ * Rate limits for the journal entries that anybody can cause: refusals, events, and what viewers do (JO-5). They
+ * also apply to the files of a policy, of which one pull or publish moves thousands. Entries over a limit are only counted, and
+ * one later entry reports the counts, so that a flood neither fills the disk nor pushes orders out of the journal.
  */
 import { rateLimitWait, takeFromLimit, type RateLimit, type RateLimits } from "../kernel/rate-limit.ts";
 import { after, ofMs, secondUs, type Micros } from "../kernel/time.ts";
 import type { EntryDraft } from "../protocol/journal.ts";
 
-/** The limit for one source and verb. `groupPace` limits each of three groups: strangers, known callers and events. */
+/** The limit for one source and verb. `groupPace` limits each group: strangers, known callers, files and events. */
 export const sourcePace: RateLimit = { burst: 20, every: 300 * secondUs, namesMax: 1_024 };
-const groupPace: RateLimit = { burst: 500, every: 60 * secondUs, namesMax: 3 };
+const groupPace: RateLimit = { burst: 500, every: 60 * secondUs, namesMax: 4 };
 const countedFor = ofMs(60_000);
 const countedSourcesMax = 8;
+/** The export or the publish that such a file belongs to has an entry of its own. */
+const fileVerbs: ReadonlySet<string> = new Set(["config-file", "config-upload"]);
 
 export interface JournalPace {
   readonly sources: RateLimits;
@@ -60,6 +62,7 @@ export function takeCounts(pace: JournalPace): EntryDraft | null {
  */
 function isAlwaysWritten(draft: EntryDraft): boolean {
   if (draft.kind === "event") return /^(?:admitted|removed|recovery-)/u.test(draft.verb);
+  if (fileVerbs.has(draft.verb)) return false;
   return (draft.result === "done" || draft.result === "partial") && draft.actor?.role !== "viewer";
 }
 
@@ -68,5 +71,6 @@ function sourceOf(draft: EntryDraft): { readonly group: string; readonly source:
   const caller = draft.actor?.name ?? draft.via?.slice(0, 12);
   const address = draft.input.find(([name]) => name === "address")?.[1];
   const source = `${draft.verb} ${draft.result} of ${caller ?? address ?? "a stranger"}`;
-  return { group: caller === undefined ? "strangers" : "callers", source };
+  if (caller === undefined) return { group: "strangers", source };
+  return { group: fileVerbs.has(draft.verb) ? "files" : "callers", source };
 }

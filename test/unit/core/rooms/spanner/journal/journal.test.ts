@@ -184,6 +184,17 @@ test("JO-5 a flood of refusals is counted, and keeps out neither orders nor the 
   ]);
 });
 
+test.each(["config-file", "config-upload"])("JO-5 of a thousand entries %s, all but the first are counted", (verb) => {
+  const { harness, east } = pair();
+  const draft = { kind: "order", verb, actor: alice, input: [], result: "done" } as const;
+  for (let at = 0; at < 1_000; at++) east.execute({ type: "journal-record", draft });
+  harness.run(60_000);
+  expect(list(east, { actor: "alice" }).entries).toHaveLength(sourcePace.burst);
+  expect(list(east, { kind: "event", verb: "entries-skipped" }).entries).toMatchObject([
+    { detail: `980 x ${verb} done of alice` },
+  ]);
+});
+
 test("JO-6 JO-7 a chain of several pages goes on after a restart, and its witness follows it", () => {
   const { harness, east, west } = pair();
   note(west, 1);
