@@ -3,6 +3,7 @@
  * once, each with line and column.
  */
 import { parsePattern } from "../../src/core/pattern/glob.ts";
+import { isHostname } from "../../src/core/pattern/hostname.ts";
 import { validateValue } from "../../src/adapters/yaml/complaints.ts";
 import { createProblem, type Complaint, type Path, type Problem } from "../../src/adapters/yaml/problem.ts";
 import { readYaml, readYamlAndPlain, type YamlFile, type YamlOptions } from "../../src/adapters/yaml/read-yaml.ts";
@@ -230,10 +231,11 @@ function checkNames(scenario: Scenario, complain: Complain, warn: Complain): voi
     checkEvent(event, step, "fault" in event && isLinkFault(event) ? withSites : known, complain);
     checkPairUse(scenario, event, ["steps", step], complain);
     checkHostname(event, ["steps", step], warn);
-    if ("do" in event && event.do === "freeze" && event.pattern !== "*" && !hostnames.hasMatch(event.pattern))
+    const frozen = "do" in event && event.do === "freeze" ? event.pattern : "*";
+    if (frozen !== "*" && !hostnames.hasMatch(frozen) && !(isHostname(frozen) && hostnames.hasMatch(`${frozen}.*`)))
       warn(["steps", step, "pattern"], {
         message: "No machine matches this, so none is frozen.",
-        value: event.pattern,
+        value: frozen,
       });
     if (!("do" in event && expectedToFail.has(event.id))) checkEnvoys(event, ["steps", step], hostnames, complain);
   });

@@ -35,7 +35,9 @@ function mayHaveActed(sent: SentRequest): boolean {
 /** The orders that may have frozen or held the machine of this name. */
 export function ordersFor({ requests }: History, hostname: string, type: "freeze" | "hold"): SentRequest[] {
   const isFor = ({ request }: SentRequest): boolean =>
-    request.type === "freeze" ? isMatch(request.pattern, hostname) : "envoy" in request && request.envoy === hostname;
+    request.type === "freeze"
+      ? isMatch(request.pattern, hostname) || hostname.startsWith(`${request.pattern}.`)
+      : "envoy" in request && request.envoy === hostname;
   return requests.filter((sent) => sent.request.type === type && mayHaveActed(sent) && isFor(sent));
 }
 

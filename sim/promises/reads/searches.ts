@@ -128,7 +128,8 @@ function concerns(entry: EntryReport, subject: Subject): boolean {
     pattern === undefined
       ? verb === "config-unfreeze"
       : byPattern.includes(verb) && isValidPattern(pattern) && isMatch(pattern, hostname);
-  return isMatched || words.includes(hostname) || words.includes(key);
+  const isShortName = verb.endsWith("freeze") && pattern !== undefined && hostname.startsWith(`${pattern}.`);
+  return isMatched || isShortName || words.includes(hostname) || words.includes(key);
 }
 
 function mayConcern(entry: EntryReport, subject: Subject): boolean {

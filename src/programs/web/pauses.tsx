@@ -123,7 +123,7 @@ export const freeze: OrderDefinition<"config-freeze"> = {
   preview: (answer, value) => (
     <>
       <Outcome of={answer} says="These will get no new version, not even a rollback:" />
-      <Matches pattern={value("pattern")} />
+      <Matches pattern={answer.pauses[0]?.machines ?? value("pattern")} />
     </>
   ),
   done: (answer) => <Outcome of={answer} says="Frozen:" />,

@@ -39,7 +39,7 @@ export const pauseVerbs = {
     role: "operator",
     about: "Machines get no new version; their drift is still repaired.",
     input: z.strictObject({
-      pattern: pattern.default("*").describe("The hostnames that are frozen."),
+      pattern: pattern.default("*").describe("The hostnames that are frozen, or the short name of one machine."),
       reason,
       for: maybe(duration({ min: "1s", max: "365d" })).describe("How long; null: until it is ended."),
       dryRun,

@@ -40,13 +40,15 @@ export function addFreezeCommands(config: Command, host: CliHost): void {
     .description(
       "Give machines no new version, not even a rollback; drift is still repaired. Exit 3 if a bolt has not heard.",
     )
-    .option("--pattern <pattern>", "only machines whose hostname matches", "*")
+    .option("--pattern <pattern>", "only machines whose hostname matches, or the one with this short name", "*")
     .requiredOption("--reason <text>", "what lists and checks say of it")
     .option("--for <duration>", "end by itself after this time; else until config unfreeze");
   withExample(freeze, "vigocli config freeze --pattern 'db*' --reason 'year-end closing' --for 3d");
   attachMutation<{ pattern: string; reason: string; for?: string }>(freeze, host, async (session, options) => {
-    const { pattern, reason, dryRun } = options;
-    const ordered = await session.ask("config-freeze", { pattern, reason, for: options.for ?? null, dryRun });
+    const { reason, dryRun } = options;
+    const input = { pattern: options.pattern, reason, for: options.for ?? null, dryRun };
+    const ordered = await session.ask("config-freeze", input);
+    const pattern = ordered.pauses[0]?.machines ?? options.pattern;
     const machines = machinesText({ machines: pattern });
     const undo = ["vigocli config unfreeze", ...ordered.pauses.map(({ id }) => id)].join(" ");
     show(session, ordered, "frozen", `freeze ${machines}`, `Frozen: ${machines}. To undo, run ${undo}`);

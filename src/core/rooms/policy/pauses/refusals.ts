@@ -51,6 +51,12 @@ export function envoyAmbiguous(text: string, count: number): Refusal {
   return { code: "ENVOY_AMBIGUOUS", message: `${count} envoys match.`, value: text, next: "give the full key" };
 }
 
+export function shortNameAmbiguous(text: string, hostnames: readonly string[]): Refusal {
+  const message = `Several machines have this short name, such as ${hostnames.join(" and ")}; nothing was frozen.`;
+  const next = `give one full hostname, or the pattern '${text}.*' for all of them`;
+  return { code: "ENVOY_AMBIGUOUS", message, value: text, next };
+}
+
 /** These two go to other bolts. */
 export const notHeard: Refusal = { code: "ROWS_WAIT", message: "The row has not reached this bolt." };
 export const overHere: Refusal = { code: "PAUSE_UNKNOWN", message: "By the clock of this bolt it is over." };

@@ -157,6 +157,8 @@ function matchOf(entry: EntryReport, envoy: SoughtEnvoy, world: World): EnvoyMat
   // A pattern acted on the name at `entry.wallMs`. `earlier` has the oldest first, so that is the first one left.
   const nameThen = earlier[0]?.hostname ?? hostname;
   if (pattern?.ok === true && nameThen !== null && matches(pattern.value, nameThen)) return "pattern";
+  // A freeze also takes a short name.
+  if (entry.verb.endsWith("freeze") && patterns.some((one) => nameThen?.startsWith(`${one}.`))) return "pattern";
   // Such a push names no machines. `bolt` serves this one today, which is taken to have been so then.
   if (entry.verb === "bolt-push" && bolt !== null && boltsOf(entry, world).includes(bolt)) return "bolt";
   // The name may have been in the part of the list that the journal cut off.
