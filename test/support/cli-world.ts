@@ -48,6 +48,7 @@ export async function run(line: string, answers: Answers = () => nothing, change
     homeFolder: "/nonexistent",
     hostname: "east-1.example.com",
     nowMs: () => Date.UTC(2026, 2, 2),
+    localOffsetMs: () => 0,
     connect: (target, ms) => {
       targets.push(target);
       timeoutMs = ms;

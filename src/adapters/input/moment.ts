@@ -1,5 +1,5 @@
 /** Parses dates and times that people type. Neither the order of day and month nor a local zone is guessed. */
-import { parseWallText } from "../../core/kernel/time.ts";
+import { parseWallText, wallText } from "../../core/kernel/time.ts";
 
 const form = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(?:(:\d\d)(?:[.,](\d{1,9}))?)? ?(Z|UTC|GMT|[+-][\d:]+)?)?$/iu;
 
@@ -10,6 +10,29 @@ export function parseMoment(text: string): number | undefined {
   const aheadMs = offsetMs(zone);
   if (ms === undefined || aheadMs === undefined) return undefined;
   return ms + Number(fraction.padEnd(3, "0").slice(0, 3)) - aheadMs;
+}
+
+/** By how much the clocks of this machine's zone are ahead of UTC at that moment. */
+export function localOffsetMs(ms: number): number {
+  return -60_000 * new Date(ms).getTimezoneOffset();
+}
+
+/**
+ * For a time of day without a zone, where the local zone is not UTC: that it may mean two moments, and how to write each.
+ * Null for any other text.
+ */
+export function zoneDoubt(text: string, offsetAt: typeof localOffsetMs): { message: string; next: string } | null {
+  const [, , clock, , , zone] = form.exec(text.trim()) ?? [];
+  const ms = parseMoment(text);
+  if (ms === undefined || clock === undefined || zone !== undefined) return null;
+  const aheadMs = offsetAt(ms - offsetAt(ms));
+  if (aheadMs === 0) return null;
+  const typed = text.trim().replace(" ", "T");
+  const offset = `${aheadMs < 0 ? "-" : "+"}${wallText(Math.abs(aheadMs)).slice(11, 16)}`;
+  return {
+    message: "The time has no zone, and the local zone is not UTC.",
+    next: `write ${typed}${offset} for local time, or ${typed}Z for UTC`,
+  };
 }
 
 function offsetMs(zone: string): number | undefined {

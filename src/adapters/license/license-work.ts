@@ -35,7 +35,7 @@ import { loadFile, openFileMode, secretFileMode, syncFolder, writeAll } from "..
 import { Refused, storageRefusal, systemCode } from "../os/refused.ts";
 import { requireSecretMode } from "../os/secrets.ts";
 import { parseLicenseFile } from "./license-files.ts";
-import { parseMoment } from "../input/moment.ts";
+import { localOffsetMs, parseMoment, zoneDoubt } from "../input/moment.ts";
 import { lintPath } from "../input/path.ts";
 import { fromMail } from "../input/mail.ts";
 import { loadUserText } from "../os/user-text.ts";
@@ -158,6 +158,8 @@ function readNodes(text: string): number {
 
 /** A date, a moment, or a span from now. */
 function readExpiry(text: string, issuedMs: number): number {
+  const doubt = zoneDoubt(text, localOffsetMs);
+  if (doubt !== null) throw new Refused({ code: "LICENSE_TERMS", value: text, ...doubt });
   const span = parseDuration(text);
   const moment = span === undefined ? parseMoment(text) : issuedMs + toMs(span);
   const next = `--expires ${wallText(issuedMs + 365 * 86_400_000).slice(0, 10)}, or --expires 365d`;

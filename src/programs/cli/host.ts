@@ -4,6 +4,7 @@
  */
 import { homedir, hostname } from "node:os";
 import { setTimeout } from "node:timers/promises";
+import { localOffsetMs } from "../../adapters/input/moment.ts";
 import { dial, openTcp, type AddressFilter } from "../../adapters/os/dialer.ts";
 import { workingFolder } from "../../adapters/os/working-folder.ts";
 import type { AnswerJson, VerbInput, VerbName } from "../admin-api/verbs.ts";
@@ -27,6 +28,7 @@ export const processHost: CliHost = {
   homeFolder: homedir(),
   hostname: hostname(),
   nowMs: () => Date.now(),
+  localOffsetMs,
   connect: (target, timeoutMs, options) => {
     const client = new AdminClient({ ...target, timeoutMs, ...options });
     return (...asked) => client.ask(...asked);
@@ -82,6 +84,7 @@ export interface CliHost {
   /** As the operating system gives it. */
   readonly hostname: string;
   readonly nowMs: () => number;
+  readonly localOffsetMs: typeof localOffsetMs;
   readonly connect: (target: Target, timeoutMs: number, options?: SessionOptions) => Ask;
   /** Which of a server's addresses, each HOST:PORT, takes a connection, or why none does. */
   readonly dial: (

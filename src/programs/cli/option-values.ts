@@ -1,15 +1,21 @@
 /** Parsers for the values of options that several commands take. They throw `Refused` (BAD_USAGE). */
-import { parseMoment } from "../../adapters/input/moment.ts";
+import { parseMoment, zoneDoubt } from "../../adapters/input/moment.ts";
 import { parseDuration } from "../../adapters/yaml/units.ts";
 import { toMs } from "../../core/kernel/time.ts";
 import { drainLimits } from "../../core/protocol/moves.ts";
+import type { CliHost } from "./host.ts";
 import { badUsage } from "./session.ts";
 
 /** The time in milliseconds for a date, or for a duration that counts back from now; null without the option. */
-export function momentOf(text: string | undefined, nowMs: number): number | null {
+export function momentOf(
+  text: string | undefined,
+  { nowMs, localOffsetMs }: Pick<CliHost, "nowMs" | "localOffsetMs">,
+): number | null {
   if (text === undefined) return null;
+  const doubt = zoneDoubt(text, localOffsetMs);
+  if (doubt !== null) throw badUsage(doubt.message, text, doubt.next);
   const ago = parseDuration(text);
-  const ms = ago === undefined ? parseMoment(text) : nowMs - toMs(ago);
+  const ms = ago === undefined ? parseMoment(text) : nowMs() - toMs(ago);
   if (ms !== undefined) return Math.max(0, Math.floor(ms));
   throw badUsage(
     "Expected a date (YEAR-MONTH-DAY, with or without a time) or a duration with a unit.",

@@ -77,7 +77,11 @@ export async function removeMatching(session: Session, options: RemovalOptions):
     const next = "vigocli envoys remove --reachability offline --since 7d --dry-run";
     throw new Refused({ code: "BAD_USAGE", message: "No envoy is named and no filter is given.", next });
   }
-  const seenBefore = momentOf(options.since, session.host.nowMs());
+  const seenBefore = momentOf(options.since, session.host);
+  if (seenBefore !== null && seenBefore > session.host.nowMs()) {
+    const message = "--since is in the future, so it would match even a machine that has just gone offline.";
+    throw badUsage(message, options.since ?? "", "give an earlier time, or a duration such as --since 7d");
+  }
   if (seenBefore !== null && options.reachability?.includes("online") === true) {
     throw badUsage("--since matches only offline envoys.", "online", "use --since without --reachability online");
   }

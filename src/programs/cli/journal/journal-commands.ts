@@ -121,8 +121,7 @@ function filterOptions(command: Command, verb: ListVerb): Command {
 }
 
 function readerOf(session: Session, verb: ListVerb, { since, before, ...filter }: FilterOptions): ReadPage {
-  const nowMs = session.host.nowMs();
-  const input = { ...filter, sinceMs: momentOf(since, nowMs), beforeMs: momentOf(before, nowMs) };
+  const input = { ...filter, sinceMs: momentOf(since, session.host), beforeMs: momentOf(before, session.host) };
   return ({ sinceMs, ...page }) => {
     const later = sinceMs === undefined ? {} : { sinceMs: Math.max(sinceMs, input.sinceMs ?? 0) };
     return session.ask(verb, { ...input, ...page, ...later });
@@ -243,7 +242,7 @@ async function verifyJournals(session: Session, options: FilterOptions & FileOpt
   const { bolt, since, from } = options;
   session.waitUpTo(verifyTimeoutMs);
   const nowMs = session.host.nowMs();
-  const sinceMs = momentOf(since, nowMs);
+  const sinceMs = momentOf(since, session.host);
   if (sinceMs !== null && sinceMs > nowMs) {
     throw badUsage(
       "This time is in the future, so every break would be ignored.",

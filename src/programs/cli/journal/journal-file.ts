@@ -50,7 +50,7 @@ const breaksMax = 10;
 /** Returns the number of entries written. */
 export async function exportFile(session: Session, options: Options, format: "jsonl" | "csv"): Promise<number> {
   const { kind, verb, actor, result, since, before } = options;
-  const [sinceMs, beforeMs] = [since, before].map((text) => momentOf(text, session.host.nowMs()));
+  const [sinceMs, beforeMs] = [since, before].map((text) => momentOf(text, session.host));
   const file = await readFile(session, options);
   const isSought = (entry: EntryReport): boolean =>
     (kind ?? entry.kind) === entry.kind &&
@@ -77,7 +77,7 @@ export async function verifyFile(session: Session, options: Options): Promise<Om
   const { witness, complete, agreedUpTo, differsAt } = await compare(session, bolt, records);
   const { nowMs } = session.host;
   if (differsAt !== null) breaks.push({ fault: "rewritten", seq: differsAt, wallMs: nowMs(), witness });
-  const sinceMs = momentOf(options.since, nowMs()) ?? 0;
+  const sinceMs = momentOf(options.since, session.host) ?? 0;
   const counted = breaks.filter(({ wallMs }) => wallMs >= sinceMs).slice(0, breaksMax);
   if (agreedUpTo < (last?.seq ?? 0))
     session.note(

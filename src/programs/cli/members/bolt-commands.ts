@@ -44,11 +44,10 @@ import { explainSkippedRestart, noteRestRefused, overlapAdvice } from "./prepare
 import { askPreview, requireFullIds, reviewCut } from "./cut-preview.ts";
 import { Preview, showWarnings, type Warned } from "./preview.ts";
 import { joinAgain } from "./join-again.ts";
-import { momentOf } from "../option-values.ts";
 import { addBoltPush } from "../runs/push-commands.ts";
 import { askForSecret, noteShortName } from "../access/secret-output.ts";
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
-import { noteSince, noteUndone, undoRemovals, warnOfFuture, type UndoneRemovals } from "./undo-removals.ts";
+import { noteSince, noteUndone, undoRemovals, timeOfTheft, type UndoneRemovals } from "./undo-removals.ts";
 import { waitingText } from "../../../adapters/wording/unserved-text.ts";
 import { commaSeparated, repeated } from "../../../adapters/input/command-line.ts";
 import { listedByBolt } from "../../../adapters/status/unserved-json.ts";
@@ -373,9 +372,8 @@ function addRemove(group: Command, host: CliHost): void {
     const { recoveryKeyFile, cut, removalsSince, dryRun } = options;
     if (removalsSince !== undefined && cut.length === 0)
       throw badUsage("--removals-since needs --cut.", removalsSince, `vigocli spanner bolt show ${bolt}`);
-    const sinceMs = momentOf(removalsSince, host.nowMs());
+    const sinceMs = timeOfTheft(session, removalsSince);
     requireFullIds(cut);
-    warnOfFuture(session, sinceMs);
     const preview = cut.length === 0 || dryRun ? undefined : await askPreview(session, bolt, cut, recoveryKeyFile);
     if (cut.length > 0 && !dryRun) reviewCut(session, preview);
     const removed = await removeBolt(session, bolt, options);

@@ -1,13 +1,24 @@
 /** The part of `spanner bolt remove --cut` that undoes the removals of machines ordered at that bolt after the cut. */
+import { zoneDoubt } from "../../../adapters/input/moment.ts";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import { wallText } from "../../../core/kernel/time.ts";
+import { momentOf } from "../option-values.ts";
 import { refusalIn, type Answer, type Session } from "../session.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 
 export type UndoneRemovals = Pick<Answer<"removals-undo">, "count" | "envoys">;
 
-/** The usual cause is a local time typed as UTC. */
-export function warnOfFuture(session: Session, sinceMs: number | null): void {
+/** Reads --removals-since. A removal is urgent, so a time that may be meant otherwise gets a warning and no refusal. */
+export function timeOfTheft(session: Session, text: string | undefined): number | null {
+  const { nowMs, localOffsetMs } = session.host;
+  const sinceMs = momentOf(text, { nowMs, localOffsetMs: () => 0 });
+  const doubt = zoneDoubt(text ?? "", localOffsetMs);
+  if (doubt !== null) session.complain(`Warning: ${doubt.message} It is read as UTC. To be sure, ${doubt.next}.`);
+  warnOfFuture(session, sinceMs);
+  return sinceMs;
+}
+
+function warnOfFuture(session: Session, sinceMs: number | null): void {
   const nowMs = session.host.nowMs();
   if (sinceMs === null || sinceMs <= nowMs) return;
   session.complain(

@@ -79,12 +79,11 @@ function statusOption(): Option {
 
 async function showRuns(session: Session, options: ListOptions): Promise<void> {
   const { bolt, envoy, status = [], since, before, limit, cursor } = options;
-  const { nowMs } = session.host;
   const input: VerbInput<"runs"> = {
     bolt: bolt ?? null,
     envoy: envoy ?? null,
-    sinceMs: momentOf(since, nowMs()),
-    beforeMs: momentOf(before, nowMs()),
+    sinceMs: momentOf(since, session.host),
+    beforeMs: momentOf(before, session.host),
   };
   const ask = (more: VerbInput<"runs">): Promise<Answer<"runs">> =>
     envoy === undefined ? session.ask("runs", { ...input, ...more }) : askRunsOf(session, envoy, { ...input, ...more });

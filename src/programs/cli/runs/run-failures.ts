@@ -125,7 +125,7 @@ function goneLine(group: NonNullable<Answer<"run-failures">["failedAndGone"]>[nu
 async function showFailing(session: Session, options: FailingOptions): Promise<void> {
   const { resource = null, limit, cursor = null } = options;
   const nowMs = session.host.nowMs();
-  const since = options.since === "publish" ? options.since : momentOf(options.since, nowMs);
+  const since = options.since === "publish" ? options.since : momentOf(options.since, session.host);
   const list: PagedList<Answer<"run-failing">, Failing> = {
     pageMax: failureRowsMax,
     ask: (after, size) => session.ask("run-failing", { resource, since, limit: size, cursor: after }),

@@ -148,6 +148,21 @@ test("a moment is RFC 3339, in UTC unless it says otherwise", async () => {
     expect(await runAt(`runs list --since ${text}`)).toMatchObject({ code: 2, asked: [] });
 });
 
+test.each(["runs list", "runs failing", "audit log", "audit verify", "events", "envoys remove --yes"])(
+  "%s refuses a time of day without a zone where the local one is not UTC",
+  async (line) => {
+    const ask = (since: string, hours: number) =>
+      runAt(`${line} --since ${since}`, undefined, { localOffsetMs: () => hours * 3_600_000 });
+    const east = await ask("2026-03-01T14:20", 5.5);
+    expect(east).toMatchObject({ code: 2, asked: [] });
+    expect(east.err).toContain("2026-03-01T14:20+05:30 for local time, or 2026-03-01T14:20Z for UTC");
+    expect((await ask("2026-03-01T14:20", -8)).err).toContain("14:20-08:00");
+    for (const since of ["2026-03-01", "2026-03-01T14:20Z", "2026-03-01T14:20+05:30", "2h"])
+      expect((await ask(since, 5.5)).asked).not.toEqual([]);
+    expect((await ask("2026-03-01T14:20", 0)).asked).not.toEqual([]);
+  },
+);
+
 test.each([
   ["server: {data_dir: ~/vigo}", "home folder", { dataDir: "/etc/~/vigo" }],
   ["server: {tls: {key_file: $HOME/k}}", "variable", { tls: { keyFile: "/srv/vigo/$HOME/k" } }],

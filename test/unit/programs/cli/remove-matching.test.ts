@@ -67,6 +67,7 @@ test("CL-3 without a filter, with a name beside one, or unconfirmed nothing is a
     "envoys remove --yes": "BAD_USAGE",
     "envoys remove web-1 --status failed --yes": "BAD_USAGE",
     "envoys remove --since soon --yes": "BAD_USAGE",
+    "envoys remove --since 2026-03-03 --yes": "BAD_USAGE",
     "envoys remove --since 7d --reachability online --yes": "BAD_USAGE",
     "envoys remove --since 7d --unserved --yes": "BAD_USAGE",
     "envoys remove --status failed": "CONFIRMATION_NEEDED",

@@ -133,6 +133,12 @@ test("a removal says what stays valid, and what to do about bolts that did not a
   expect(partial.err).toContain("need not repeat");
 });
 
+test("a time of day without a zone is warned of, and holds up no removal", async () => {
+  const host = { localOffsetMs: () => 3_600_000 };
+  const { code, err } = await runAt(`${line} --removals-since 2026-03-01T12:00`, undone(), host);
+  expect(`${code} ${err}`).toMatch(/^0 .*read as UTC.*12:00\+01:00/su);
+});
+
 test("a time in the future is warned of, and the exit code stays", async () => {
   const future = await runAt(`${line} --removals-since 2099-01-01T00:00:00Z`, undone());
   expect({ code: future.code, err: future.err }).toEqual({
