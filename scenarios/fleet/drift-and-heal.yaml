@@ -24,6 +24,8 @@ expect:
   - {at: 135s, expect: {envoy: web1.b2.example.com, status: converged, drift: none}}
   - {at: 181s, expect: {envoy: web1.b2.example.com, status: converged, drift: diverged}}
   - {at: 181s, expect: {on: b2, counts: {envoys: 3, converged: 3, changed: 0, diverged: 1}}}
+  - {at: 181s, expect: {on: b2, check: convergence, is: warning}}
+  - {at: 230s, expect: {on: b2, check: convergence, is: ok}}
   - {at: 230s, expect: {envoy: web1.b2.example.com, status: converged, drift: none}}
   - sometimes: {envoy: web1.b2.example.com, drift: diverged}
   - finally: {envoy: web2.b2.example.com, status: converged, drift: none, runs: 4}

@@ -3,7 +3,8 @@
  * are read from the simulated servers and machines, and have to concern the bolts or machines that the warning is
  * about. A check that is not named here has none.
  */
-import { problemsOf, type Finding } from "../../../src/adapters/status/finding.ts";
+import { convergenceTitles, problemsOf, type Finding } from "../../../src/adapters/status/finding.ts";
+import { envoyTakenOut } from "../../../src/core/fleet-model/agent.ts";
 import { segmentsOf } from "../../scenario/segments.ts";
 import { checksOf } from "../../world/doctor.ts";
 import type { SimProcess } from "../../world/process.ts";
@@ -104,6 +105,14 @@ const haveFailed: Cause = ({ spanner, finding }) =>
     ...spanner.machines().filter((envoy) => spanner.distrusts(envoy)),
   ]);
 
+/** The drift of an absent machine stays on record too, and it gets no new version. */
+const areLeftBehind: Cause = (warning) => {
+  const { spanner, finding } = warning;
+  const stuck = [...spanner.absentMachines(), ...spanner.machines().filter((envoy) => spanner.distrusts(envoy))];
+  if (finding.title === convergenceTitles.behind && hasChoosyPeer(warning)) return true;
+  return finding.title !== convergenceTitles.failing && countsOnly(finding, stuck);
+};
+
 const haveLostTheirBolt: Cause = ({ spanner, finding, status: { unserved = [] } }) =>
   countsOnly(finding, spanner.absentMachines()) &&
   unserved.every(
@@ -117,12 +126,16 @@ const areHeldAndAway: Cause = ({ spanner, finding: { says } }) =>
 
 const areUnconfirmed: Cause = ({ spanner, status }) => areAbsent(spanner, status.unconfirmed ?? []);
 
-/** A bolt shows an invalid hostname in another spelling, so for such a one any machine serves that never got in. */
+/**
+ * A bolt shows an invalid hostname in another spelling, so for such a one any machine serves that never got in. The entry
+ * of a removed machine outlasts the exercise, and is judged in ../trouble/refusals-shown.ts.
+ */
 const areRefused: Cause = ({ spanner, status: { refusedEnrollments = [] } }) => {
   const served = spanner.machines().map(enrolledAs);
   const isAnyOutside = spanner.absentMachines().some(({ saved }) => saved === null);
   return refusedEnrollments.every(
-    ({ hostname }) => areAbsent(spanner, [hostname]) || (isAnyOutside && !served.includes(hostname)),
+    ({ hostname, code }) =>
+      code === envoyTakenOut || areAbsent(spanner, [hostname]) || (isAnyOutside && !served.includes(hostname)),
   );
 };
 
@@ -170,7 +183,7 @@ const causes: Readonly<Record<string, readonly [check: RegExp, ...Cause[]]>> = {
   standby: [/^(?:standby|primary|copy|role of)\b/u, lacksPartner],
   hold: [/^hold$/u, areHeldAndAway],
   fleet: [/^fleet$/u, areManyOffline],
-  convergence: [/^convergence$/u, haveFailed],
+  convergence: [/^convergence$/u, haveFailed, areLeftBehind],
   unserved: [/^unserved$/u, haveLostTheirBolt],
   unconfirmed: [/^unconfirmed$/u, areUnconfirmed],
   enrollments: [/^enrollments$/u, areRefused],

@@ -1,9 +1,9 @@
 /**
  * Checks refused enrollments (P10; EN-120). A machine with a token of the spanner that is refused, or told to wait for
  * more than two minutes, shows at that bolt and at its fellows. Nothing shows of a machine that got in or has stopped
- * asking.
+ * asking. A removed machine may show for as long as it checks in (EN-121).
  */
-import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
+import { envoyTakenOut, type AgentReply, type AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import type { EnvoyId } from "../../../src/core/kernel/id.ts";
 import { isHostname } from "../../../src/core/pattern/hostname.ts";
 import { newcomerLimits } from "../../../src/core/protocol/newcomers.ts";
@@ -31,11 +31,17 @@ const unread = /^(?:BUSY|REQUEST_INVALID|VOUCHER_UNHEARD)$/u;
 export class RefusalsShown {
   readonly #all = new Map<string, TurnedAway>();
   readonly #hostnames = new Set<string>();
+  /** By hostname, until when a removed machine that has checked in may show. */
+  readonly #removedUntilUs = new Map<string, number>();
   /** The keys that some bolt has let in, and when that last ended a refusal. */
   readonly #admitted = new Set<EnvoyId>();
   #admittedUs = 0;
 
   onBoltReply(envoy: EnvoyId, by: SimProcess, request: AgentRequest, reply: AgentReply, nowUs: number): void {
+    if (request.type === "check-in" && reply.type === "refused" && reply.refusal.code === envoyTakenOut) {
+      this.#hostnames.add(request.hostname);
+      this.#removedUntilUs.set(request.hostname, nowUs + Math.max(keptUs.most, 4 * by.config.checkinUs));
+    }
     if (request.type !== "enroll" || request.renames !== undefined) return;
     const hostname = request.hostname.toLowerCase();
     const key = `${by.index} ${hostname}`;
@@ -69,8 +75,10 @@ export class RefusalsShown {
       const isRecent = all.some(
         (one) => one.hostname === hostname && environment.nowUs - one.lastUs < keptUs.most + environment.heartbeatUs(),
       );
+      const isCalling =
+        environment.nowUs - environment.heartbeatUs() < (this.#removedUntilUs.get(hostname) ?? -Infinity);
       look.expect(
-        isRecent || environment.nowUs - this.#admittedUs < 10_000_000,
+        isRecent || isCalling || environment.nowUs - this.#admittedUs < 10_000_000,
         () => `shows ${hostname} as refused, and it is not`,
       );
     }

@@ -1,5 +1,6 @@
-/** The health checks that count the envoys of all bolts: those that are offline, fail their policy, or get none. */
-import { ok, type Finding } from "../status/finding.ts";
+/** The health checks that count the envoys of all bolts: those that are offline, do not converge, or get no policy. */
+import type { LeftBehind } from "../../core/protocol/machines.ts";
+import { convergenceTitles, ok, type Finding } from "../status/finding.ts";
 import type { StatusJson } from "../status/status-json.ts";
 import type { VersionState } from "../status/trouble-text.ts";
 import { fleetParts, type FleetPart, servingBolts } from "../status/unserved-json.ts";
@@ -10,6 +11,7 @@ export interface FleetInputs {
   readonly offline?: readonly string[];
   /** `checks.offline_share`, from 0 to 1. */
   readonly offlineShare?: number;
+  readonly leftBehind?: LeftBehind;
 }
 
 /** In percent. In a large fleet some machines are always off. */
@@ -23,12 +25,8 @@ export function fleetFindings(status: StatusJson, inputs: FleetInputs): Finding[
   const parts = fleetParts(status);
   if (sumOf(parts, "envoys") === 0) return [];
   const caveats = caveatsText(status);
-  return [offlineFinding(parts, status, inputs), convergenceFinding(parts, status.machines?.pending ?? 0)].map(
-    (one) => ({
-      ...one,
-      says: one.says + caveats,
-    }),
-  );
+  const convergence = convergenceFinding(parts, status.machines?.pending ?? 0, inputs);
+  return [offlineFinding(parts, status, inputs), convergence].map((one) => ({ ...one, says: one.says + caveats }));
 }
 
 /** What the sums cannot vouch for: counts that nobody keeps current, and envoys that they leave out. */
@@ -79,20 +77,47 @@ function offlineFinding(bolts: readonly FleetPart[], status: StatusJson, inputs:
   return { check: "fleet", result: "warning", title: "Envoys are offline", says, next, count };
 }
 
-/** Unlike a machine that is off, a single one that fails needs a person. */
-function convergenceFinding(bolts: readonly FleetPart[], pending: number): Finding {
+/** Unlike a machine that is off, a single one that fails, fights with drift or is left behind needs a person. */
+function convergenceFinding(bolts: readonly FleetPart[], pending: number, { leftBehind }: FleetInputs): Finding {
   const check = "convergence";
   const all = countText(sumOf(bolts, "envoys"), "envoy");
   const states = (["failed", "degraded"] as const).filter((state) => sumOf(bolts, state) > 0);
-  const behind =
+  const parts = states.map((state) => `${sumOf(bolts, state)} ${state} (${placesOf(bolts, state)})`);
+  const { count: behind = 0, hostnames = [] } = leftBehind ?? {};
+  const troubles = [
+    {
+      title: convergenceTitles.failing,
+      count: sumOf(bolts, "failed") + sumOf(bolts, "degraded"),
+      what: `could not apply the policy: ${parts.join(", ")}`,
+      next: "vigocli runs failures",
+    },
+    {
+      title: convergenceTitles.diverged,
+      count: sumOf(bolts, "diverged"),
+      what: `had to change something in each of three or more runs in a row (${placesOf(bolts, "diverged")})`,
+      next:
+        "run `vigocli envoys list --drift diverged` and `vigocli runs show HOST`. " +
+        "Stop what undoes the change, or give a command that always runs a guard",
+    },
+    {
+      title: convergenceTitles.behind,
+      count: behind,
+      what: `${behind === 1 ? "has" : "have"} lacked the live policy for more than a day: ${namesText(hostnames, behind)}`,
+      next:
+        "run `vigocli envoys list --pending`. " +
+        "See `vigo status` on each machine, or remove those that are gone with `vigocli envoys remove HOST`",
+    },
+  ].filter(({ count }) => count > 0);
+  const [worst] = troubles;
+  if (worst !== undefined) {
+    const says = troubles.map(({ count, what }) => `${count} of ${all} ${what}`).join("; ");
+    return { check, result: "warning", title: worst.title, says, next: worst.next, count: worst.count };
+  }
+  const waiting =
     pending === 0
       ? ""
       : ` in their last run; ${pending} ${pending === 1 ? "has" : "have"} yet to apply the live policy`;
-  if (states.length === 0) return ok(check, `${sumOf(bolts, "converged")} of ${all} converged${behind}`);
-  const count = sumOf(bolts, "failed") + sumOf(bolts, "degraded");
-  const parts = states.map((state) => `${sumOf(bolts, state)} ${state} (${placesOf(bolts, state)})`);
-  const says = `${count} of ${all} could not apply the policy: ${parts.join(", ")}`;
-  return { check, result: "warning", title: "Envoys are failing", says, next: "vigocli runs failures", count };
+  return ok(check, `${sumOf(bolts, "converged")} of ${all} converged${waiting}`);
 }
 
 /** Such envoys count as converged or as without data, so no other check shows them. */

@@ -12,6 +12,13 @@ export const results: readonly Finding["result"][] = ["ok", "warning", "failed"]
 /** Makes a server read server.yaml, TLS files and licenses again. */
 export const reloadCommand = "systemctl reload vigosrv (without systemd, send vigosrv the signal SIGHUP)";
 
+/** The troubles of the check `convergence`, the worst first. Its title is that of the worst one that it has found. */
+export const convergenceTitles = {
+  failing: "Envoys are failing",
+  diverged: "Envoys are changed back in every run",
+  behind: "Envoys lack the live policy",
+} as const;
+
 export function ok(check: CheckName, says: string): Finding {
   return { check, result: "ok", says, next: "" };
 }

@@ -93,7 +93,7 @@ export class NextDeadline {
   }
 }
 
-const dayMs = 86_400_000;
+export const dayMs = 86_400_000;
 
 /** `ms` since 1970 as UTC text (RFC 3339) like `2026-03-01T12:00:05Z`; the fraction of a second is dropped. */
 export function wallText(ms: number): string {

@@ -90,8 +90,8 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "Machines of {{ $labels.job }} cannot apply the policy."
-          description: "vigocli runs failures"
+          summary: "Machines of {{ $labels.job }} cannot apply the policy, are changed back in every run, or have lacked it for a day."
+          description: "vigocli doctor"
 
       - alert: VigoMachinesOffline
         expr: max by (job, check) (vigo_check_result{check="fleet"}) > 0

@@ -1,8 +1,8 @@
 /**
  * Writes events to the journal for the health checks that count envoys, such as how many are offline. In a large fleet
  * these counts change all the time, and an event for each change would use up the journal's rate limit, which other
- * checks need too. So the beginning of a problem is recorded at once, but a doubling of its count and its end only at a
- * limited rate. If a problem returns before its end could be recorded, it counts as the same problem.
+ * checks need too. So the beginning of a problem is recorded at once, but a doubling of its count, another title and its
+ * end only at a limited rate. If a problem returns before its end could be recorded, it counts as the same problem.
  */
 import { ageText } from "../../adapters/wording/amount-text.ts";
 import type { Finding } from "../../adapters/status/finding.ts";
@@ -19,6 +19,8 @@ type OnEvent = (verb: string, detail: string) => void;
 interface Recorded {
   /** The lowest count since the last event; null while the problem is known only from before the start. */
   fewest: number | null;
+  /** That of the last event; undefined if that was before the start. */
+  readonly title?: string;
   /** Since when the check has been ok while its end waits for the rate limit; null while the problem lasts. */
   okSinceMs: number | null;
 }
@@ -54,9 +56,11 @@ export class FleetEvents {
   #onProblem({ check, result, title = check, says, count = 1 }: Finding, nowMs: number, isAllHeard: boolean): void {
     const recorded = this.#recorded.get(check);
     const fewest = recorded?.fewest ?? (isAllHeard ? count : null);
-    const isNews =
-      recorded === undefined || (count >= 2 * (fewest ?? Infinity) && this.#takeTurn(`${check} grows`, nowMs));
-    this.#recorded.set(check, { fewest: isNews ? count : fewest && Math.min(fewest, count), okSinceMs: null });
+    const told = recorded?.title ?? title;
+    const hasChanged = count >= 2 * (fewest ?? Infinity) || title !== told;
+    const isNews = recorded === undefined || (hasChanged && this.#takeTurn(`${check} grows`, nowMs));
+    const last = isNews ? { fewest: count, title } : { fewest: fewest && Math.min(fewest, count), title: told };
+    this.#recorded.set(check, { ...last, okSinceMs: null });
     if (isNews) this.#onEvent?.(`check-${result}`, `${title}: ${says}`);
   }
 

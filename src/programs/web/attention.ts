@@ -1,7 +1,7 @@
 /** The notices in a status that need a person: the worst first, each with its cause and what to do. */
 import { shapesByUrgency, type Shape } from "../../adapters/status/bolt-state.ts";
 import type { CheckName } from "../../adapters/status/check-names.ts";
-import type { Finding } from "../../adapters/status/finding.ts";
+import { convergenceTitles, type Finding } from "../../adapters/status/finding.ts";
 import type { BoltJson, StatusJson } from "../../adapters/status/status-json.ts";
 
 export interface Notice {
@@ -41,12 +41,20 @@ const links: Readonly<Partial<Record<CheckName, Notice["link"]>>> = {
   phase: { to: "/spanner", text: "View next steps" },
   fleet: { to: "/envoys?reachability=offline", text: "View envoys" },
 };
+/** These go first, where a check has several troubles. */
+const linksByTitle = new Map<string | undefined, Notice["link"]>([
+  [convergenceTitles.diverged, { to: "/envoys?drift=diverged", text: "View envoys" }],
+  [convergenceTitles.behind, { to: "/envoys?policyState=pending", text: "View envoys" }],
+]);
 const shapes: Readonly<Record<Finding["result"], Shape>> = { failed: "fail", warning: "warn", ok: "moves" };
 
 /** A finding that is ok has a title only while something is under way, such as a drain. */
 function findingNotice({ check, result, title, says, next, bolt }: Finding): readonly Notice[] {
   if (result === "ok" && title === undefined) return [];
-  const link = bolt === undefined ? (links[check] ?? null) : { to: boltPath({ id: bolt }), text: "View bolt" };
+  const link =
+    bolt === undefined
+      ? (linksByTitle.get(title) ?? links[check] ?? null)
+      : { to: boltPath({ id: bolt }), text: "View bolt" };
   return [
     { shape: shapes[result], title: title ?? check, text: `${says.replace(/\.$/u, "")}. Next: ${next}`, link, bolt },
   ];

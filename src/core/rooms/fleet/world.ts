@@ -58,8 +58,8 @@ export interface FleetReadsAbove {
   readonly policy: LivePolicy | null;
   /** During a rollout a machine may rightly have the base, and one that is being watched must stay on record. */
   readonly rollout: ServedRollout | null;
-  /** Lists of machines show their freezes and holds. */
-  pauses(): Pick<PausesView, "reportsOf">;
+  /** Lists of machines show their freezes and holds, and a paused machine is not left behind. */
+  pauses(): Pick<PausesView, "reportsOf" | "isPaused" | "brief">;
 }
 
 export interface FleetWorld extends Omit<SpannerWorld, "machines">, FleetViews, FleetReadsAbove {}

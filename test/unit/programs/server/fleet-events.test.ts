@@ -74,6 +74,15 @@ test.each(["failed", "degraded"])("the pages lead from the warning to the envoys
   expect(notices).toMatchObject([{ title: "Envoys are failing", link: { to: "/envoys?status=failed,degraded" } }]);
 });
 
+test("the journal hears of a failure while the check warns of drift", () => {
+  const { events, see } = journal();
+  for (const [step, failed] of [0, 0, 1, 1].entries()) see(step * minuteMs, { failed, diverged: 5 });
+  expect(events.map((event) => event.split(":")[0])).toEqual([
+    "check-warning Envoys are changed back in every run",
+    "check-warning Envoys are failing",
+  ]);
+});
+
 test("the journal hears that envoys begin to fail, that twice as many do, and that it has ended", () => {
   const { events, see } = journal();
   for (const [step, failed] of [0, 2, 3, 4, 1, 2, 0, 0].entries()) see(step * minuteMs, { failed });

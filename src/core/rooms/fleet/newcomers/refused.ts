@@ -1,11 +1,12 @@
 /**
- * The enrollments that this bolt has refused lately, one entry for each hostname, in memory alone (EN-120).
+ * The enrollments that this bolt has refused lately, one entry for each hostname, in memory alone (EN-120). The check-ins
+ * of a removed machine count like a wait (EN-121), so that an agent which is stopped right after the removal never shows.
  *
  *   (none) --told to wait--> waiting --told so again after two minutes--> shown
  *   (none), waiting --refused--> shown
  *   waiting, shown --gets in, or does not ask for a quarter of an hour--> (none)
  */
-import type { AgentRequest } from "../../../fleet-model/agent.ts";
+import { envoyTakenOut, type AgentRequest } from "../../../fleet-model/agent.ts";
 import { enrollmentTokenId } from "../../../fleet-model/statement.ts";
 import { append, compareText } from "../../../kernel/collections.ts";
 import type { EnvoyId } from "../../../kernel/id.ts";
@@ -13,7 +14,7 @@ import type { Refusal } from "../../../kernel/refusal.ts";
 import { ofMs, type Micros } from "../../../kernel/time.ts";
 import { hostnameLimit, isHostname } from "../../../pattern/hostname.ts";
 import { newcomerLimits, type RefusedEnrollment } from "../../../protocol/newcomers.ts";
-import { hasDeparted } from "../../../roster/view.ts";
+import { hasDeparted, type RosterView } from "../../../roster/view.ts";
 import type { World } from "../../context.ts";
 import type { FleetWorld } from "../world.ts";
 
@@ -30,28 +31,64 @@ interface Entry extends Pick<Attempt, "envoy" | "source"> {
   readonly lastAt: Micros;
 }
 
+interface Rejection {
+  readonly type: "wait" | "refused";
+  readonly refusal: Refusal;
+}
+
 /** By hostname; the one that asked longest ago comes first. */
 export type RefusedEntries = Map<string, Entry>;
 
 const waitShownAfter = ofMs(120_000);
-/** Three times the longest pause of an agent that keeps trying. */
+/** Three times the longest pause of an agent that keeps trying to enroll. */
 const keptFor = ofMs(900_000);
+
+/** The source of all check-ins, so that together they get the share of one token. */
+const checkIns = "check-ins";
+const stillCalling: Refusal = {
+  code: envoyTakenOut,
+  message: "It was removed from the fleet, but its agent still runs, and keeps applying its last policy.",
+  next: "on that machine, run `systemctl disable --now vigo`, or enroll it again with a valid token",
+};
 
 /** Null for a rename, and for a stranger: anybody can sign a token that no bolt of this spanner has made. */
 export function attemptOf(
   { envoy, address }: Pick<Attempt, "envoy" | "address">,
-  { hostname, token, renames }: Extract<AgentRequest, { type: "enroll" }>,
+  request: Extract<AgentRequest, { type: "enroll" | "check-in" }>,
   { roster }: Pick<World, "roster">,
 ): Attempt | null {
-  const view = roster.view();
-  const { issuer } = token.message;
-  if (renames !== undefined || !view.byId.has(issuer)) return null;
+  const source = sourceOf(request, roster.view());
+  if (source === null) return null;
   return {
     envoy,
-    hostname: plainText(hostname, hostnameLimit).toLowerCase(),
+    hostname: plainText(request.hostname, hostnameLimit).toLowerCase(),
     address: address === null ? null : plainText(address, newcomerLimits.addressCharacters),
-    source: hasDeparted(view, issuer) ? issuer : enrollmentTokenId(token),
+    source,
   };
+}
+
+function sourceOf(request: Parameters<typeof attemptOf>[1], view: RosterView): string | null {
+  if (request.type === "check-in") return request.isLeaving === true ? null : checkIns;
+  const { issuer } = request.token.message;
+  if (request.renames !== undefined || !view.byId.has(issuer)) return null;
+  return hasDeparted(view, issuer) ? issuer : enrollmentTokenId(request.token);
+}
+
+/** Takes note of the answer to an attempt. Returns what `keepRefusal` does. */
+export function followAnswer(
+  entries: RefusedEntries,
+  attempt: Attempt,
+  rejection: Rejection | null,
+  world: World,
+): RefusedEnrollment | null {
+  if (attempt.source !== checkIns) {
+    if (rejection === null) forgetAdmitted(entries, attempt);
+    return rejection && keepRefusal(entries, attempt, rejection, world);
+  }
+  // Why its successor cannot enroll matters more.
+  const isFree = (entries.get(attempt.hostname)?.source ?? checkIns) === checkIns;
+  if (rejection?.refusal.code !== envoyTakenOut || !isFree) return null;
+  return keepRefusal(entries, attempt, { type: "wait", refusal: stillCalling }, world);
 }
 
 function plainText(text: string, most: number = newcomerLimits.textCharacters): string {
@@ -59,17 +96,18 @@ function plainText(text: string, most: number = newcomerLimits.textCharacters): 
 }
 
 /** Counts an attempt that was turned away. Returns its entry if that is news: shown now, or with another cause. */
-export function keepRefusal(
+function keepRefusal(
   entries: RefusedEntries,
   { envoy, hostname, address, source }: Attempt,
-  { type, refusal }: { readonly type: "wait" | "refused"; readonly refusal: Refusal },
-  { now, wallMs }: Pick<World, "now" | "wallMs">,
+  { type, refusal }: Rejection,
+  { now, wallMs, config }: World,
 ): RefusedEnrollment | null {
   const { code, message, next } = refusal;
   const before = entries.get(hostname);
   if (code === "BUSY" || (before === undefined && !makeRoom(entries, source))) return null;
   const firstAt = before?.firstAt ?? now;
-  const isShown = type === "refused" || before?.isShown === true || now - firstAt >= waitShownAfter;
+  const shownAfter = Math.min(waitShownAfter, source === checkIns ? config.checkinUs : Infinity);
+  const isShown = type === "refused" || before?.isShown === true || now - firstAt >= shownAfter;
   const refused: RefusedEnrollment = {
     hostname,
     code,
@@ -98,16 +136,17 @@ function makeRoom(entries: RefusedEntries, source: string): boolean {
 }
 
 /** The machine has got in, perhaps with a new key or under another name. */
-export function forgetAdmitted(entries: RefusedEntries, { envoy, hostname }: Attempt): void {
+function forgetAdmitted(entries: RefusedEntries, { envoy, hostname }: Attempt): void {
   for (const [name, entry] of entries) if (name === hostname || entry.envoy === envoy) entries.delete(name);
 }
 
 /** Forgets the machines that have stopped asking, and those that have got in through another bolt. */
 export function forgetSettled(entries: RefusedEntries, world: FleetWorld): void {
   const fleets = entries.size === 0 ? [] : world.machines.fleets().map(({ tree }) => tree);
-  for (const [hostname, { envoy, lastAt }] of entries) {
+  for (const [hostname, { envoy, source, lastAt }] of entries) {
     const isIn = isHostname(hostname) && fleets.some((one) => one?.get({ envoy, hostname })?.reachability === "online");
-    if (isIn || world.now - lastAt >= keptFor) entries.delete(hostname);
+    const keptUs = Math.max(keptFor, source === checkIns ? 3 * world.config.checkinUs : 0);
+    if (isIn || world.now - lastAt >= keptUs) entries.delete(hostname);
   }
 }
 

@@ -61,7 +61,9 @@ import { detailOf } from "./presence.ts";
 import { forgottenAt } from "./unserved/expiry.ts";
 import { type ListedCounts, movingCounts, correctedCounts } from "./machines/counts.ts";
 import { listingOf } from "./machines/listing.ts";
-import type { MachinesView } from "../../../protocol/machines.ts";
+import type { LeftBehind, MachinesView } from "../../../protocol/machines.ts";
+import type { VersionReport } from "../../../protocol/policy.ts";
+import { LeftBehindFinder } from "./left-behind.ts";
 import type { FleetEvent } from "../events.ts";
 import type { FleetWorld } from "../world.ts";
 import { machinesView } from "./machines/machines-view.ts";
@@ -73,6 +75,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
   readonly #room: QueryRoom;
   readonly #soonest = new NextDeadline();
   readonly #counter = new MachineCounter();
+  readonly #finder = new LeftBehindFinder();
 
   constructor(
     state: QueryState,
@@ -199,6 +202,10 @@ export class Query implements Room<QueryContinuations, QueryState> {
   /** The replica of another bolt's fleet with the rows that are inherited of it; null without either. */
   reportedBy(bolt: BoltId): FleetTree | null {
     return lastFleetOf(this.#room, bolt)?.tree ?? null;
+  }
+
+  leftBehind(versions: readonly VersionReport[], world: FleetWorld): LeftBehind {
+    return this.#finder.find(this.#room, versions, world);
   }
 
   machines(world: FleetWorld, isInStep: () => boolean): MachinesView {
