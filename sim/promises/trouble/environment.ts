@@ -78,6 +78,14 @@ export class Environment {
     if (event.fault === "pause") this.#lives.length = 0;
   }
 
+  /** The time since the last order that makes machines move. */
+  sinceMoveUs(): number {
+    const last = this.#scene.history.requests.findLast(
+      ({ request }) => (request.type === "drain" || request.type === "rebalance") && request.request.type !== "status",
+    );
+    return this.nowUs - (last?.sentUs ?? 0);
+  }
+
   onStart(server: SimProcess, intervalUs: number): void {
     this.#startIntervalsUs[server.index] = intervalUs;
   }
