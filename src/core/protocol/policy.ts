@@ -397,6 +397,7 @@ export type PolicyAnswer =
       /** The live policy as known here; null before the first one. */
       readonly live: ServedPolicy | null;
       readonly ahead?: MachinesAhead;
+      readonly rivals?: RivalsReport;
       /** Set while a publish at this bolt waits for another to fetch it. */
       readonly isPassingOn?: true;
       readonly bolts: readonly {

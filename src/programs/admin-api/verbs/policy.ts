@@ -555,6 +555,7 @@ export const policyVerbs = {
     output: answer("policy-status", {
       live: policySchema.nullable().describe("The live version by this bolt; null before anything was published."),
       ahead: aheadSchema.exactOptional(),
+      rivals: rivalsSchema.exactOptional(),
       isPassingOn: z.literal(true).exactOptional().describe("A publish at this bolt waits for another to fetch it."),
       bolts: z.array(
         z.object({

@@ -78,9 +78,8 @@ export function addPolicyCommands(group: Command, host: CliHost): void {
 }
 
 async function showStatus(session: Session): Promise<void> {
-  const { live, ahead, complete, vacant, bolts: unsorted } = await session.ask("config-status", {});
+  const { live, ahead, rivals, complete, vacant, bolts: unsorted } = await session.ask("config-status", {});
   const versions = await askVersions(session);
-  const history = versions.some(({ isRival }) => isRival) ? await session.ask("config-history", {}) : {};
   const counts = live === null ? null : await askApplied(session);
   const rollout = live === null ? undefined : await rolloutUnderWay(session);
   const commit = commitHistory(versions).live?.commit;
@@ -125,7 +124,7 @@ async function showStatus(session: Session): Promise<void> {
     ...(vacant === undefined
       ? []
       : [["not asked", `${vacant.join(", ")} (out of service, without machines)`] as const]),
-    ...versionTroubleLines({ ...history, versions }, ahead, live?.version ?? null),
+    ...versionTroubleLines({ versions, ...(rivals && { rivals }) }, ahead, live?.version ?? null),
   ];
   session.show({ rows: bolts, columns, nameOf: ({ name }) => name, json, heading });
   if (!complete) throw unanswered(bolts.filter((one) => one.missing !== null).map(({ name }) => name));
