@@ -334,8 +334,8 @@ export type Step = {
       /** An operator stops a server, restores a backup of it, and starts it. */ readonly do: "restore";
       /** The server. */ readonly bolt: string;
       /** The name of the backup. */ readonly backup: string;
-      /** Keeps the server.yaml that is there. */ readonly keep_config?: boolean;
-      /** The present data cannot be read, so the restore does not keep their removals and revocations. */ readonly data_lost?: boolean;
+      /** Keeps the server.yaml that is there, as vigocli does if that is valid. Otherwise it counts as lost. */ readonly keep_config?: boolean;
+      /** The present data cannot be read, so the restore does not keep their removals, revocations and freezes. */ readonly data_lost?: boolean;
     }
   | {
       /** An operator hands an envoy over. */ readonly do: "reassign";
@@ -493,7 +493,7 @@ export type Step = {
       /** As --staged: without a plan it takes canaries, 10%, 50% and the rest. */ readonly staged?: boolean;
       /** As --now: all machines get it at once, whatever its plan says. */ readonly now?: boolean;
       /** As --leave-behind: also if bolts are too old to read it. */ readonly leave_behind?: boolean;
-      /** As --despite: the refusal to waive. */ readonly despite?: "BOLT_CUT_OFF" | "MACHINES_AHEAD";
+      /** As --despite: the refusal to waive. */ readonly despite?: "BOLT_CUT_OFF" | "MACHINES_AHEAD" | "POLICY_CONFLICT" | "CHANGE_UNDONE";
     }
   | {
       /** An old version of the policy is published again, and pushed. */ readonly do: "rollback";
@@ -515,6 +515,8 @@ export type Step = {
       /** Who signs: enough authors, or one too few, alone or with a stranger, a second key or an untouched one. */ readonly signed?: "enough" | "one-short" | "stranger" | "twice" | "untouched";
       /** Sends it as a proposal, which may lack signatures. */ readonly propose?: boolean;
       /** With checked, it must undo no other version. */ readonly stacks?: "checked" | "forced";
+      /** Each text gives the secret of the crate db another value. */ readonly secret?: string;
+      /** It comes from a git checkout, and records a commit. */ readonly commit?: boolean;
       /** It is previewed first, and confirmed this much later. */ readonly confirm?: string;
       /** What is wrong with it. */ readonly flaw?: "unknown-crate" | "no-pattern" | "path-outside" | "crate-twice" | "files-missing";
       /** What this version does to machines; one or a list. Each has does (fails, cuts-off, restarts, powers-off, gets-replaced), and perhaps resource, contains, after, envoys, machines, runs, first_boot, signs_off and shows_in. */ readonly harm?: {
@@ -556,7 +558,7 @@ export type Step = {
       /** As --staged: without a plan it takes canaries, 10%, 50% and the rest. */ readonly staged?: boolean;
       /** As --now: all machines get it at once, whatever its plan says. */ readonly now?: boolean;
       /** As --leave-behind: also if bolts are too old to read it. */ readonly leave_behind?: boolean;
-      /** As --despite: the refusal to waive. */ readonly despite?: "BOLT_CUT_OFF" | "MACHINES_AHEAD";
+      /** As --despite: the refusal to waive. */ readonly despite?: "BOLT_CUT_OFF" | "MACHINES_AHEAD" | "POLICY_CONFLICT" | "CHANGE_UNDONE";
     }
   | {
       /** An operator reads the history, and rolls back by some versions. That is signed if authors are on there. */ readonly do: "roll-back-by";
@@ -1258,7 +1260,7 @@ export type Fault = {
       /** Each of these files has a second copy. */ readonly copies?: "one" | "both";
     }
   | {
-      /** Applying a resource fails on these machines. */ readonly fault: "resource-fails";
+      /** Applying a resource fails on these machines. The resource `state directory` stands for a full disk, on which every change fails too. */ readonly fault: "resource-fails";
       /** When it ends; never unless given. */ readonly until?: string;
       /** Hostnames of agents, as a pattern. */ readonly envoys: string;
       /** Its id, such as `file /etc/scenario`. */ readonly resource: string;
@@ -1459,7 +1461,7 @@ export type State = (
   | {
       /** A step with this id. */ readonly answer: string;
       /** Its answer is one of these words or refusal codes. */ readonly is: ReadonlyArray<string>;
-      /** False: other bolts have not confirmed the order, so vigocli exits with 3. */ readonly confirmed?: boolean;
+      /** False: other bolts have not confirmed the order, or its version has a rival, so vigocli exits with 3. */ readonly confirmed?: boolean;
     }
   | {
       /** An invite. */ readonly token: string;
@@ -1858,18 +1860,24 @@ export type Status = {
     /** When they last took the connection from each other. */ readonly seenMs: number;
   }>;
   /** The first hostnames of machines that wait here to be admitted. */ readonly unconfirmed?: ReadonlyArray<string>;
-  /** Versions of the policy that were published side by side with the live one. */ readonly rivals?: {
+  readonly rivals?: {
     readonly live: {
       readonly version: number;
       readonly row: string | null;
       readonly bolt: string;
+      readonly comment?: string;
+      /** What its side has changed since the last version that both knew. */ readonly changed?: ReadonlyArray<string>;
     };
     readonly newest: {
       readonly version: number;
       readonly row: string | null;
       readonly bolt: string;
+      readonly comment?: string;
+      /** What its side has changed since the last version that both knew. */ readonly changed?: ReadonlyArray<string>;
     };
     readonly count: number;
+    /** A publish is refused until somebody merges both sides. */ readonly isUndecided?: true;
+    /** The bolts whose machines keep a rival; left out without any. */ readonly keptAt?: ReadonlyArray<string>;
   };
   /** Only while the bolt fetches source files of that version: how many of their bytes it has, and of all. */ readonly fetching?: {
     readonly version: number;
@@ -1906,6 +1914,7 @@ export type Status = {
     /** Canaries that cannot test the version. A new publish chooses others. */ readonly unfitCanaries: ReadonlyArray<string>;
     /** The freezes that came after the publish, while it waits for them. */ readonly frozenBy?: ReadonlyArray<string>;
     /** Up to ten other bolts on which a freeze holds the rollout. That freeze need not be in frozenBy. */ readonly frozenOn?: ReadonlyArray<string>;
+    /** Up to ten bolts whose machines hold it by keeping a rival version. */ readonly disputedOn?: ReadonlyArray<string>;
     /** Up to ten other bolts that hold the rollout because their policy.accept makes them ignore a skip or the end of a halt. */ readonly ignoredOn?: ReadonlyArray<string>;
     /** Up to ten bolts that hold the rollout because they cannot write, or lack a file. */ readonly blockedOn?: ReadonlyArray<string>;
     /** Up to ten bolts that it waits for while they or their machines fetch source files. That needs no action. */ readonly fetchingOn?: ReadonlyArray<string>;
