@@ -17,7 +17,7 @@ export const root = dirname(import.meta.dirname);
 
 const sourceFolders = ["src", "sim", "transports"];
 /** What can be started, with the parts of src/packaging/bundle that it needs. */
-export const targets = {
+const targets = {
   // A server hands out the agent, and its trial starts vigocli too.
   vigosrv: ["server", "database", "pages", "agent", "cli"],
   vigo: ["agent"],

@@ -164,9 +164,7 @@ expect:
 });
 
 test("a query that a member refuses fails the run, and what was on a small disk is kept", async () => {
-  const vigosim = withBug(/\(\{ type: "evidence", \.\.\.input \}\)/u, '({ type: "evidence", ...input, bolt: "zz" })', [
-    "server",
-  ]);
+  const vigosim = withBug(/\(\{ type: "evidence", \.\.\.input \}\)/u, '({ type: "evidence", ...input, bolt: "zz" })');
   const scenario = `${pair}  - {at: 2s, fault: disk-full, bolt: b2, until: 3s}
 expect: [{at: 4s, expect: {on: b1, evidence: false}}]
 `;

@@ -26,8 +26,9 @@ export class Rivals implements Judge {
   }
 
   onAnswer(sent: SentRequest, answer: AdminAnswer): void {
-    const versions = answer.type === "published" ? sent.to.bolt()?.roster.view().policies : undefined;
-    if (versions !== undefined) this.#had.set(sent, new Set(versions.map(({ row }) => row)));
+    if (answer.type !== "published") return;
+    const rows = sent.to.disk.saved().rows.flatMap(({ message }) => (message.body.kind === "policy" ? message.id : []));
+    this.#had.set(sent, new Set(rows));
   }
 
   onBoltReply(envoy: SimEnvoy, by: SimProcess, request: AgentRequest, reply: AgentReply): void {

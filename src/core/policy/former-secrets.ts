@@ -63,7 +63,7 @@ export const newSecrets: (live: Policy | null, next: Policy) => Sliced<NewSecret
 
 /** False only if an encoded policy has none of these values, so that it need not be decoded. */
 export function* mayHaveSecrets(bytes: Uint8Array, secrets: NewSecrets): Sliced<boolean> {
-  const values = [...secrets.values().flatMap((one) => one.values())];
+  const values = [...secrets.values()].flatMap((one) => [...one.values()]);
   if (values.length > searchedMax) return true;
   for (const text of values.map(encodeUtf8)) {
     const [first] = text;

@@ -182,7 +182,11 @@ export const reportedErrors = {
     "move it away",
   ],
   PATH_UNSAFE: ["failed", "Other users could have replaced a link or folder in the path.", "namei -l PATH"],
-  POLICY_CONFLICT: ["failed", "Two resources undo each other in every run.", "change one of them"],
+  POLICY_CONFLICT: [
+    "failed",
+    "In a run, two resources undo each other. In a publish, two versions were published side by side, and it would replace both.",
+    "change one of the resources; or merge the versions, and add --despite POLICY_CONFLICT",
+  ],
   POLICY_OLDER: [
     "failed",
     "The bolt is too old to read the machine's version, and the machine refuses the older one that it serves.",

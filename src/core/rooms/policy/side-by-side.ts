@@ -11,8 +11,8 @@ import type { HeldVersion } from "../../protocol/policy.ts";
 import { Knowledge } from "../../roster/policy-order.ts";
 import type { RosterView } from "../../roster/view.ts";
 import type { World } from "../context.ts";
-import { acceptedOf } from "./policy/history.ts";
 import { publicationOf, standsAbove } from "./stamps.ts";
+import { accepts } from "../accepted-bolts.ts";
 
 /** Every status asks, and finding the rivals of a version walks the whole roster. */
 const rivalsIn = memoized((_history: readonly Version[]) => new Map<RowId | null, readonly Version[]>());
@@ -22,7 +22,7 @@ const decidedIn = memoized((_view: RosterView) => new Map<RowId | null, readonly
 /** The accepted rivals of the version with this row, in the order of the history. */
 export function acceptedBeside({ row }: Pick<Version, "row">, world: World): readonly Version[] {
   const found = rivalsIn(world.roster.view().policies).getOrInsertComputed(row, () => concurrentWith(row, world));
-  return acceptedOf(world, found);
+  return found.filter(({ author }) => author === null || accepts(world, author));
 }
 
 /** Those of them against which nobody has decided. */

@@ -48,7 +48,7 @@ export async function mergesRivals(
 /** The options, with the refusal of a conflict waived if the checkout ends it. */
 export async function withMerge<Options extends Overriding>(
   options: Options,
-  checkout: Checkout,
+  checkout: Pick<Checkout, "commit" | "contains">,
   history: CommitHistory,
 ): Promise<Options> {
   if (waives(options, "POLICY_CONFLICT") || !(await mergesRivals(checkout, history))) return options;

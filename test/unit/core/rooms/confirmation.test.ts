@@ -14,6 +14,8 @@ const pin = { type: "pin", hostname: "x.example.com", to: "a", dryRun: false } a
 const freeze = { type: "freeze", pattern: "*", forMs: null, by: "ann", reason: "x", dryRun: false } as const;
 const token = { type: "token-create", pattern: "*", count: 1, ttlMs: 600_000, dryRun: false } as const;
 const file = testFile("page", 200_000);
+const nothing = encodePolicy({ lines: [], crates: [], sources: [] });
+const publishingNothing = { type: "config-publish", policy: nothing, comment: "", dryRun: false } as const;
 
 function linked(names: string, configs: Record<string, Partial<BoltConfig>> = {}, before?: (harness: Harness) => void) {
   const harness = new Harness(...names);
@@ -204,10 +206,10 @@ test("BO-104 a dead bolt needs no second opinion once it has declared the others
 });
 
 test("BO-102 a rollback names each bolt that lacks it with its machines, and waits once more when it is repeated", () => {
-  const { harness, own, others } = linked("abc");
+  const { harness, own } = linked("abc");
   order(harness, own, publishing(own));
-  order(harness, own, { ...publishing(own), policy: encodePolicy({ lines: [], crates: [], sources: [] }) });
-  harness.setLink(own, others[1], false);
+  order(harness, own, publishingNothing);
+  harness.setLink(own, harness.byName("c"), false);
   const back = { type: "config-rollback", version: "1", comment: "", dryRun: false } as const;
   for (const isNew of [true, false])
     expect(order(harness, own, back).answer).toMatchObject({ isNew, unconfirmed: [{ name: "c", machines: 0 }] });
@@ -219,7 +221,6 @@ test("BO-102 a rollback names each bolt that lacks it with its machines, and wai
 test("BO-105 a publish waits three seconds for the rows of a silent bolt, and is confirmed without them", () => {
   const { harness, own } = linked("abc");
   hang(harness, "c");
-  const policy = encodePolicy({ lines: [], crates: [], sources: [] });
-  const { lacking, ms } = order(harness, own, { ...publishing(own), policy });
+  const { lacking, ms } = order(harness, own, publishingNothing);
   expect([lacking, Math.floor(ms / 1_000)]).toEqual([[], 3]);
 });

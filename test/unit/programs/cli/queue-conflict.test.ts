@@ -1,9 +1,10 @@
 /** What the job of a commit does while two versions are rivals. Commits are numbers on one branch. */
 import { expect, test } from "vitest";
-import { commitHistory } from "../../../../src/programs/cli/git/commit-history.ts";
+import { commitHistory, type Version } from "../../../../src/programs/cli/git/commit-history.ts";
 import { withMerge } from "../../../../src/programs/cli/git/divergence.ts";
 import { carrierOf } from "../../../../src/programs/cli/git/queue-place.ts";
-import { afterRefusal } from "../../../../src/programs/cli/git/queue-moves.ts";
+import { afterRefusal, type JobState } from "../../../../src/programs/cli/git/queue-moves.ts";
+import type { Overriding } from "../../../../src/core/protocol/overrides.ts";
 
 const checkoutAt = (commit: string) => ({
   commit,
@@ -12,7 +13,7 @@ const checkoutAt = (commit: string) => ({
 });
 
 function conflict(rival: object, live: object) {
-  const plain = { refusedFor: null, isLive: false };
+  const plain = { refusedFor: null, isLive: false } as Version;
   return commitHistory([
     { ...plain, version: 1, row: "a", tree: "a", commit: "1" },
     { ...plain, version: 2, row: "b", tree: "b", isRival: true, isUndecided: true, ...rival },
@@ -30,7 +31,7 @@ test.each([
   ["all commits, beside a rollback", "3", { commit: "1", ...back }, { commit: "2" }, undefined],
   ["all commits, under a live rollback", "3", { commit: "2" }, back, undefined],
 ])("PO-151 a checkout with %s waives the conflict only if it is the merge", async (_, commit, rival, live, despite) => {
-  expect((await withMerge({}, checkoutAt(commit), conflict(rival, live))).despite).toEqual(despite);
+  expect((await withMerge<Overriding>({}, checkoutAt(commit), conflict(rival, live))).despite).toEqual(despite);
 });
 
 test("PO-151 no version delivers a queued commit during a conflict, and a job that cannot merge stops following", async () => {
@@ -43,8 +44,8 @@ test("PO-151 no version delivers a queued commit during a conflict, and a job th
 
 test("PO-151 a job that is told of a rival ends, and a forced one undoes no later commit", async () => {
   const history = conflict({ commit: "2" }, { commit: "3" });
-  const told = { refusal: { code: "VERSION_HAS_RIVAL", message: "" }, isAway: false, nowMs: 0 };
-  expect(afterRefusal({ refused: null }, { history, rollout: null }, told)).toBeNull();
+  const told = { refusal: { code: "VERSION_HAS_RIVAL", message: "" }, isAway: false, nowMs: 0 } as const;
+  expect(afterRefusal({ refused: null } as JobState, { history, rollout: null }, told)).toBeNull();
   const forced = { checkout: checkoutAt("2"), isForced: true, followed: null };
   await expect(carrierOf(forced, history)).rejects.toMatchObject({ refusal: { code: "COMMIT_DIVERGED" } });
 });
