@@ -282,7 +282,7 @@ const lines: Readonly<Record<string, readonly [line: string, would: string]>> = 
   "rollout resume": ["rollout resume", "resume the rollout of version 12"],
   "rollout skip": ["rollout skip west-1", "let the rollout of version 12 go on without west-1"],
   "rollout abort": ["rollout abort", "publish version 4"],
-  "config freeze": ["config freeze --reason why", "freeze all machines"],
+  "config freeze": ["config freeze --reason why --pattern web-1", "freeze web-1.east.example.com"],
   "config unfreeze": ["config unfreeze", "end 1 freeze"],
   "envoys hold": [`envoys hold ${hostname} --reason why`, `hold ${hostname}`],
   "envoys release": [`envoys release ${hostname}`, "end 1 hold"],

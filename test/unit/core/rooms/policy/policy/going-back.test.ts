@@ -168,7 +168,9 @@ test("PO-124 a merge may take the secret of a rival, and not the one that both s
   harness.run(5_000);
   expect(east.machine.policy?.version).toBe(4);
   const refusalOf = (pw: string): unknown => {
-    const answer = east.execute(publishOf(folder({ pw, motd: "c" }), { dryRun: true, ...committed }));
+    const answer = east.execute(
+      publishOf(folder({ pw, motd: "c" }), { dryRun: true, despite: ["POLICY_CONFLICT"], ...committed }),
+    );
     return answer.type === "published" ? answer.preview?.refusal?.code : answer;
   };
   expect([refusalOf("western"), refusalOf("first")]).toEqual([undefined, "CHANGE_UNDONE"]);
