@@ -34,8 +34,8 @@ const never = [0, 0, 0, 0];
 /** By command, its arguments and its exit code at each place. Other codes than 0 and 3 are refusals. */
 const table: Readonly<Record<string, readonly [args: string, codes: readonly number[]]>> = {
   "config publish": ["--now", one],
-  "config rollback": ["1", one],
-  "rollout abort": ["", one],
+  "config rollback": ["1", all],
+  "rollout abort": ["", all],
   "rollout resume": ["", one],
   "rollout skip": ["c", [0, 0, 3, 2]],
   "spanner pin": ["x.example.com --to a", one],
