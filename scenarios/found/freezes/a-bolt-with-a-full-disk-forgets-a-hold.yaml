@@ -1,7 +1,7 @@
 name: a bolt with a full disk forgets a hold
 about: The machine is off by the time the bolt has restarted, which the manual admits.
 
-seed: 2
+seed: 1
 catches: absent-canary-passed-over
 bolts: {count: 2, tier1: 5s, tier2: 10s, checkin: 5s, tiny: [fleet-page, policy-page, copy-page, envoy-page, exchanges], each: {}}
 settle: 2m30s
