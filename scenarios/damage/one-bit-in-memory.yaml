@@ -12,6 +12,8 @@ steps:
   - {at: 15s, fault: stream-corrupt, where: memory, share: 30%, to: b2, until: 3m}
   - {at: 20s, do: publish, on: b2, says: one}
   - {at: 50s, do: publish, on: b1, says: two}
+  # The two may be rivals, since each can be published before the other has arrived.
+  - {at: 3m30s, do: publish, on: b1, says: two}
 expect:
   - {finally: {noted: message-damaged}}
   - {always: {on: b1, evidence: false}}

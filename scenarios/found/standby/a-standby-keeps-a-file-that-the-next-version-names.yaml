@@ -32,4 +32,4 @@ steps:
   - {at: 59s, fault: delay, from: b2, to: b1, by: 300ms, until: 65s}
   - {at: 1m, id: again, do: publish-crates, on: b1, says: again, lines: [{match: "*", crates: [assets]}]}
 expect:
-  - {at: 61400ms, expect: {answer: again, is: [published], confirmed: true}}
+  - {at: 61700ms, expect: {answer: again, is: [published], confirmed: true}}
