@@ -12,16 +12,11 @@ export function parseMoment(text: string): number | undefined {
   return ms + Number(fraction.padEnd(3, "0").slice(0, 3)) - aheadMs;
 }
 
-/** By how much the clocks of this machine's zone are ahead of UTC at that moment. */
-export function localOffsetMs(ms: number): number {
-  return -60_000 * new Date(ms).getTimezoneOffset();
-}
-
 /**
  * For a time of day without a zone, where the local zone is not UTC: that it may mean two moments, and how to write each.
  * Null for any other text.
  */
-export function zoneDoubt(text: string, offsetAt: typeof localOffsetMs): { message: string; next: string } | null {
+export function zoneDoubt(text: string, offsetAt: (ms: number) => number): { message: string; next: string } | null {
   const [, , clock, , , zone] = form.exec(text.trim()) ?? [];
   const ms = parseMoment(text);
   if (ms === undefined || clock === undefined || zone !== undefined) return null;

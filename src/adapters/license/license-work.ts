@@ -35,7 +35,8 @@ import { loadFile, openFileMode, secretFileMode, syncFolder, writeAll } from "..
 import { Refused, storageRefusal, systemCode } from "../os/refused.ts";
 import { requireSecretMode } from "../os/secrets.ts";
 import { parseLicenseFile } from "./license-files.ts";
-import { localOffsetMs, parseMoment, zoneDoubt } from "../input/moment.ts";
+import { parseMoment, zoneDoubt } from "../input/moment.ts";
+import { localOffsetMs } from "../os/local-zone.ts";
 import { lintPath } from "../input/path.ts";
 import { fromMail } from "../input/mail.ts";
 import { loadUserText } from "../os/user-text.ts";

@@ -4,7 +4,7 @@
  */
 import { homedir, hostname } from "node:os";
 import { setTimeout } from "node:timers/promises";
-import { localOffsetMs } from "../../adapters/input/moment.ts";
+import { localOffsetMs } from "../../adapters/os/local-zone.ts";
 import { dial, openTcp, type AddressFilter } from "../../adapters/os/dialer.ts";
 import { workingFolder } from "../../adapters/os/working-folder.ts";
 import type { AnswerJson, VerbInput, VerbName } from "../admin-api/verbs.ts";
@@ -84,7 +84,8 @@ export interface CliHost {
   /** As the operating system gives it. */
   readonly hostname: string;
   readonly nowMs: () => number;
-  readonly localOffsetMs: typeof localOffsetMs;
+  /** By how much local clocks are ahead of UTC at that moment. */
+  readonly localOffsetMs: (ms: number) => number;
   readonly connect: (target: Target, timeoutMs: number, options?: SessionOptions) => Ask;
   /** Which of a server's addresses, each HOST:PORT, takes a connection, or why none does. */
   readonly dial: (
